@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any, Final
 
 from bot.framework.context import CommandContext
-from bot.i18n import Code, LazyText, Text
+from bot.i18n import Code, LazyText, Text, TextArg
 from bot.ports.store import PersonMatch
 from bot.rendering.phrases import join_commas
 
@@ -16,17 +16,17 @@ _MAX_CANDIDATES: Final = 5
 def format_ambiguous_name(ctx: CommandContext[Any], text: str, candidates: Sequence[PersonMatch]) -> LazyText:
     """Explain that a name matches several people.
 
-    Without mentions, a member is shown the candidates with their participant numbers, because names may be
-    identical.
+    Without mentions, a member is shown the candidates' full names, or their participant numbers if those are the same.
     """
     if ctx.tx.capabilities.get(ctx.request.channel).has_mentions or ctx.membership_or_none is None:
         return Text("More than one person matches “{input}”. Use an @mention to specify who you mean.", input=text)
-    people = []
+    are_namesakes = len({candidate.name for candidate in candidates}) < len(candidates)
+    people: list[TextArg] = []
     for candidate in candidates[:_MAX_CANDIDATES]:
-        note = join_commas([candidate.name, *filter(None, [candidate.stakeholder])])
-        people.append(Text("{name} ({note})", name=Code(f"#{candidate.participant_number}"), note=note))
+        name = Code(f"#{candidate.participant_number}") if are_namesakes else candidate.name
+        people.append(Text("{name} ({note})", name=name, note=candidate.stakeholder) if candidate.stakeholder else name)
     return Text(
-        "More than one person matches “{input}”. Enter the number of the person you mean: {people}",
+        "More than one person matches “{input}”. Enter the one you mean: {people}",
         input=text,
         people=join_commas(people),
     )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from bot.blocks import mark_warning
 from bot.domain.members import GroupProfile
 from bot.framework.events import (
     GroupHolidayChanged,
@@ -44,7 +45,8 @@ def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | Membe
         holders = (holder for holder in turn.holders if holder.participant_number in changed)
         if turn.is_unfinished and all(holder.state == AssigneeStatus.AWAY for holder in holders):
             takeover = notices.format_turn_takeover(turn, ctx.now, is_own=is_own)
-            return join_sentences(takeover, *notifications.make_cover_forecast(ctx, turn).format_warnings())
+            warnings = notifications.make_cover_forecast(ctx, turn).format_warnings()
+            return join_sentences(takeover, *map(mark_warning, warnings))
     return None
 
 

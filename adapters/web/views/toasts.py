@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from bot.blocks import Button, Heading, Paragraph, StatusLine, Tone
+from bot.blocks import Button, Heading, Paragraph, StatusLine, list_warnings
 from bot.contracts.interactions import Reply, UserLocale
 from bot.framework.drafts import find_undo_button
 from bot.frozen import frozen
@@ -39,7 +39,8 @@ def make_toast(reply: Reply, audit_description: Text | None, row_id: str) -> Toa
     blocks = [block for block in reply.blocks if isinstance(block, Heading | Paragraph | StatusLine)]
     openings = [block.label or block.text if isinstance(block, StatusLine) else block.text for block in blocks[:1]]
     candidates = map(_find_short_opening, (*openings, audit_description))
-    warnings = [block.full_text for block in blocks if isinstance(block, StatusLine) and block.tone is Tone.WARNING]
+    lines = [block.full_text_with_symbol if isinstance(block, StatusLine) else block.text for block in blocks]
+    warnings = [warning for line in lines for warning in list_warnings(line)]
     return Toast(next(filter(None, candidates), Text("Saved")), find_undo_button(reply.blocks), tuple(warnings), row_id)
 
 

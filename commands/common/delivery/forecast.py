@@ -11,7 +11,7 @@ from datetime import datetime
 from functools import cache, partial
 from typing import Final
 
-from bot.blocks import Block, Button, ButtonRow, StatusLine, Tone, to_blocks
+from bot.blocks import Block, Button, ButtonRow, StatusLine, Tone, mark_warning, to_blocks
 from bot.contracts.interactions import Form, FormField
 from bot.domain.delivery_log import Speed
 from bot.domain.invitations import InviteeTopic
@@ -87,7 +87,7 @@ class Forecast:
 
     def format_lines(self) -> list[LazyText]:
         """Format the promise and the warnings for the sender."""
-        return [*filter(None, [self.format_promise()]), *self.format_warnings()]
+        return [*filter(None, [self.format_promise()]), *map(mark_warning, self.format_warnings())]
 
     def format_warnings(self) -> list[LazyText]:
         """Name those who are away, will not be notified, or not in time."""

@@ -26,6 +26,7 @@ feature = Feature[UnitOfWork](
         EntityLookup(
             commands.MEMBER_WITHOUT_ACCOUNT_ENTITY,
             selectors.get_member_without_account,
+            selectors.suggest_members_without_account,
             format_id=lambda member: str(member.name),
         ),
     ),

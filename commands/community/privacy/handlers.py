@@ -90,4 +90,4 @@ def postpone_automatic_erasure(ctx: Context, command: PostponeAutomaticErasure) 
         person_id=ctx.person.id, is_keep_requested=True, started_at=ctx.now, last_counted_at=ctx.now
     )
     retention.save_countdown(ctx.tx, kept)
-    return Reply.from_text(Text("Your personal data will not be erased for now. You will be warned again first."))
+    return Reply.from_text(Text("Your data will be kept. You will be warned again before it is erased."))

@@ -5,9 +5,11 @@ from __future__ import annotations
 import re
 
 from bot.contracts.auth import AuthLevel
+from bot.contracts.interactions import Suggestion
 from bot.domain.members import JoinMethod
 from bot.errors import not_found_error, permission_denied_error
-from bot.i18n import Text
+from bot.framework.feature import SuggestionFilter
+from bot.i18n import Text, verbatim_text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from storage.account import delegations, erased_accounts
@@ -29,6 +31,16 @@ def list_exportable_records(ctx: Context) -> list[ExportedRow]:
 def was_caller_erased(ctx: Context) -> bool:
     """Return whether the data of the caller's account has been erased before."""
     return bool(erased_accounts.filter_erased_accounts(ctx.tx, [ctx.account]))
+
+
+def suggest_members_without_account(ctx: Context, text: str, is_eligible: SuggestionFilter) -> list[Suggestion]:
+    """Suggest the members who cannot sign in to erase their own data, and whose names contain the text."""
+    members = memberships.list_without_own_account(ctx.tx, ctx.group.id) if ctx.group_or_none else ()
+    return [
+        Suggestion(f"#{member.participant_number}", verbatim_text(member.name))
+        for member in members
+        if normalize_name(text) in normalize_name(member.name) and is_eligible(member)
+    ]
 
 
 def get_member_without_account(ctx: Context, text: str, *, is_key: bool) -> Member:

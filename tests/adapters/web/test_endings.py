@@ -15,6 +15,7 @@ from bot.framework.payloads import decode_payload
 from bot.i18n import Text
 from tests.support.chat.parsing import SIGNATURES, parse_line
 from tests.support.scenarios.groups import GOVERNMENT, create_group
+from tests.support.scenarios.web_members import create_web_group
 from tests.support.snapshot import WorldSnapshot
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, WebClient, WebPage
@@ -102,3 +103,25 @@ async def test_every_writing_command_ends_with_a_toast_or_in_a_sheet(site: Site)
         start.restore(site.world)
         await play(f"ana: {example.source if isinstance(example, Text) else example}")
     assert not problems, "\n".join(problems)
+
+
+@pytest.mark.parametrize("line", ['/object P-1 "Too early"', '/vote P-1 object reason:"Too early"'])
+async def test_objector_is_warned_that_the_proposer_cannot_be_reached(site: Site, line: str) -> None:
+    ana, *_ = await create_group(site.world, members=dict.fromkeys(MEMBERS, GOVERNMENT))
+    await ana.send('/poll open "Adopt the plan?" method:consent closes:"in 7 days"')
+    await ana.send("/settings messages:off")
+    token = site.platform.links.make_form_token(PageClaims("ben", group_slug="~1"))
+    page = await submit_line(await sign_in_as(site, "ben"), token, line)
+    assert page.toast == "Objection posted"
+    assert "ana cannot be reached." in page.visible_text
+
+
+async def test_member_to_erase_is_chosen_from_those_without_an_account(site: Site) -> None:
+    ana = await create_web_group(site)
+    await ana.send('/member import "Kofi Mensah | Luz Rojas" send:yes')
+    await ana.send('/privacy anonymise "Luz Rojas" confirmed:yes')
+    client = await sign_in_as(site, "ana")
+    form = await client.click("Erase member data", await client.get("/harmattan/settings"))
+    assert re.findall(r'<option value="(#\d+)"', form.text) == ["#2"]
+    page = await client.click("Erase data", form, expect="any", **{"f-member": "#2"})
+    assert page.toast, (form.visible_text[-400:], page.visible_text[-400:])

@@ -106,7 +106,8 @@ async def test_erasure_waits_until_warning_is_delivered(retention_site: Site) ->
     (email,) = retention_site.mail_server.take_emails()
     assert (email["Subject"], WARNING in get_email_text(email)) == ("Your data will be erased", True)
     browser = retention_site.make_client()
-    assert (await browser.click("Keep my data", await browser.get(get_email_link(email)))).toast
+    kept = await browser.click("Keep my data", await browser.get(get_email_link(email)))
+    assert kept.toast == "Your data will be kept"
     await world.advance(days=40)
     assert await is_in_audit_log(world, "Kaja")
     await world.advance(days=25)

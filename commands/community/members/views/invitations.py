@@ -118,13 +118,12 @@ def render_invitation_resent(member: Member, send_at: datetime, now: datetime) -
     """Render when an invitation will be sent again."""
     if send_at <= now:
         return Reply.from_text(Text("The invitation is being sent to {name} again.", name=member.name))
-    return Reply.from_text(
-        Text(
-            "The invitation will be sent to {name} again by {time}. Invitees get one email a day.",
-            name=member.name,
-            time=ShortDateTime(send_at),
-        )
+    delay = Text(
+        "The invitation will be sent to {name} again by {time}. Invitees get one email a day.",
+        name=member.name,
+        time=ShortDateTime(send_at),
     )
+    return Reply.from_parts(StatusLine(None, delay, Tone.WARNING))
 
 
 def render_invitation_claimed(group: GroupProfile) -> Reply:

@@ -96,7 +96,7 @@ def _render_posted_anonymously(posted: AnonymousObjectionPosted, text: str) -> R
         "Convenor will not mention you about this objection. Check your inbox for the response, or turn on private"
         " messages. Others may notice that you have turned them on."
     )
-    return reply.followed_by(offer, ButtonRow([OPT_IN_BUTTON]))
+    return reply.followed_by(render_warning(offer), ButtonRow([OPT_IN_BUTTON]))
 
 
 def replace_vote_error() -> CommandError:

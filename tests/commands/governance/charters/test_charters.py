@@ -449,7 +449,7 @@ async def test_new_charter_does_not_affect_open_polls(world: World) -> None:
     assert "Version 3" in (await ana.send("/charter show")).text
     shown = (await ana.send("/poll show P-1")).text
     assert "A simple majority is required." in shown
-    assert "Charter version 2 applies." in shown
+    assert "The poll follows version 2 of the decision rules." in shown
     await world.restart()
     await world.advance(days=13)
     minutes = (await ana.send("/poll show P-1")).text
@@ -467,7 +467,7 @@ async def test_scheduled_poll_uses_the_charter_in_force_at_opening(world: World)
     short, long, loose = [(await ana.send(f"/poll show P-{number}")).text for number in (1, 2, 3)]
     assert "Cancelled." in short
     assert "Cancelled." in loose
-    assert "Charter version 2 applies." in long
+    assert "The poll follows version 2 of the decision rules." in long
 
 
 async def test_only_one_charter_proposal_can_be_open(world: World) -> None:
