@@ -14,6 +14,6 @@ async def test_former_member_receives_no_notifications(world: World) -> None:
         '/reminder add "Sector" "every wednesday 10:00" to:group',
     ):
         await ana.send(line)
-    assert (await ben.send("/member leave")).text.startswith("You have left Tea.")
+    assert (await ben.send("/member leave")).text.startswith("Membership ended.")
     assert not (await world.advance(days=12)).list_dms("ben")
     assert "Mine" not in (await ben.send_dm("/inbox")).text

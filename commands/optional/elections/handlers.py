@@ -12,6 +12,7 @@ from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import ShortDateTime, Text, verbatim_text
+from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from commands.optional.elections import forms, permissions, selectors, views
@@ -35,7 +36,9 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
         planned = forecast.make_forecast(ctx, invited, policies.CALL_TO_STAND, deadline=poll.closes_at)
     posted = Text("Nominations close {closes}.", closes=ShortDateTime(poll.closes_at))
     undo = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
-    line, *rest = forecast.address_to_group(ctx, planned).confirm(posted, undo)
+    line, *rest = forecast.address_to_group(ctx, planned).confirm(
+        join_sentences(Text("Election opened."), posted), undo
+    )
     warning = StatusLine(None, views.format_ending_terms(outgoing), Tone.WARNING) if outgoing else None
     return Reply(
         to_blocks((line, warning, rest)),

@@ -80,7 +80,7 @@ feature = Feature[UnitOfWork](
     # None of these is public, because they quote other groups.
     audit_kinds={
         LiaisonAudit.SENT: OrdinaryAct(Text("Liaison request sent")),
-        LiaisonAudit.OFFERED: OrdinaryAct(Text("Liaison request offered to all related groups")),
+        LiaisonAudit.OFFERED: OrdinaryAct(Text("Request offered to related groups")),
         LiaisonAudit.HELP_OFFERED: OrdinaryAct(Text("Help offered")),
         LiaisonAudit.CLAIMED: OrdinaryAct(Text("Liaison request claimed")),
         LiaisonAudit.REFERRED: OrdinaryAct(Text("Liaison request referred")),

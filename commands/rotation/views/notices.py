@@ -225,7 +225,7 @@ def render_turn_confirmed(turn: Turn, meeting: str) -> Reply:
 
 def format_swap_requested(name: str) -> Text:
     """Say who has been asked to take the viewer's turn."""
-    return Text("You keep your turn until {name} accepts.", name=name)
+    return Text("Swap requested. You keep your turn until {name} accepts.", name=name)
 
 
 def render_swap_accepted(turn: Turn, meeting: str, swap: AcceptedSwap) -> Reply:

@@ -116,6 +116,14 @@ async def test_objector_is_warned_that_the_proposer_cannot_be_reached(site: Site
     assert "ana cannot be reached." in page.visible_text
 
 
+async def test_objector_learns_that_the_objection_counts_as_a_vote(site: Site) -> None:
+    ana, *_ = await create_group(site.world, members=dict.fromkeys(MEMBERS, GOVERNMENT))
+    await ana.send('/poll open "Adopt the plan?" closes:"in 7 days"')
+    token = site.platform.links.make_form_token(PageClaims("ben", group_slug="~1"))
+    page = await submit_line(await sign_in_as(site, "ben"), token, '/object P-1 "Too early"')
+    assert "Your objection counts as a No vote" in page.visible_text
+
+
 async def test_member_to_erase_is_chosen_from_those_without_an_account(site: Site) -> None:
     ana = await create_web_group(site)
     await ana.send('/member import "Kofi Mensah | Luz Rojas" send:yes')

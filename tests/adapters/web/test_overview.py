@@ -27,7 +27,7 @@ async def test_standing_questions_are_read_and_edited_on_their_page(site: Site) 
     form = await ana.click("Edit", await ana.click("Participation policy", await ana.get("/harmattan")))
     saved = await ana.click("Save", form, **{"f-proposal": "Who is <b>affected</b>?"})
     assert "/harmattan/policy" in saved.url
-    assert "for proposals Who is <b>affected</b>? Standard question for members Not set" in saved.visible_text
+    assert "for proposals Who is <b>affected</b>? The answers appear" in saved.visible_text
 
 
 @pytest.mark.postgres

@@ -97,7 +97,7 @@ async def test_pending_member_can_use_only_public_commands(world: World) -> None
             "Your membership has not yet been approved by a coordinator."
         ), line
     assert (await eve.send("/join", expect="refusal")).text.startswith("Your request to join Tea is awaiting approval.")
-    assert (await eve.send("/join none")).text.startswith("You have left Tea.")
+    assert (await eve.send("/join none")).text.startswith("Membership ended.")
     assert "Only members can do this." in (await eve.send("/member list", expect="refusal")).text
 
 

@@ -198,7 +198,7 @@ async def test_swap_takes_effect_only_when_both_agree(world: World) -> None:
     (menu,) = (field for field in form.fields if field.name == "who")
     assert {choice.value for choice in menu.choices} == set(await list_turn_holders(world)) - {first.name}
     assert (await first.submit_form(form, who=second.name)).text.startswith(
-        f"You keep your turn until {second.name} accepts."
+        f"Swap requested. You keep your turn until {second.name} accepts."
     )
     assert (await list_turn_holders(world))[:2] == [first.name, second.name]
     question = f"{first.name} would like to swap it for your turn from Tue 15 Dec."

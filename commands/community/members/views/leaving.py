@@ -19,7 +19,7 @@ from storage.members.memberships import Member
 def render_left_group(group: GroupProfile, undo_buttons: Sequence[Button]) -> Reply:
     """Render the reply to a member who left, with buttons to undo that or to join again."""
     return Reply.from_text(
-        Text("You have left {group}.", group=group.name),
+        Text("Membership ended. You have left {group}.", group=group.name),
         *undo_buttons,
         button_for(Text("Join"), JoinGroup, group.id),
     )
