@@ -41,7 +41,7 @@ async def test_time_is_emailed_downloaded_changed_and_has_a_reminder(site: Site)
     await ana.send("/poll choose P-1 2")
     await world.advance(minutes=5)
     (email,) = site.mail_server.take_emails()
-    assert "new time" in email["Subject"]
+    assert email["Subject"].startswith("Moved to Mon 21 Dec")
     feed = (await amina.get("/harmattan.ics")).text
     (event,) = (part for part in feed.split("BEGIN:VEVENT") if "SUMMARY:Plenary" in part)
     assert "DTEND;VALUE=DATE:20261223" in event

@@ -130,6 +130,7 @@ async def test_member_to_erase_is_chosen_from_those_without_an_account(site: Sit
     await ana.send('/privacy anonymise "Luz Rojas" confirmed:yes')
     client = await sign_in_as(site, "ana")
     form = await client.click("Erase member data", await client.get("/harmattan/settings"))
-    assert re.findall(r'<option value="(#\d+)"', form.text) == ["#2"]
-    page = await client.click("Erase data", form, expect="any", **{"f-member": "#2"})
-    assert page.toast, (form.visible_text[-400:], page.visible_text[-400:])
+    assert re.findall(r'value="(#\d+)"', form.text) == ["#2"]
+    confirmation = await client.click("Erase data", form, expect="any", **{"f-member": "#2"})
+    assert (await client.click("Erase data", confirmation)).toast
+    assert "Kofi" not in (await client.get("/harmattan/members")).text

@@ -126,11 +126,11 @@ async def test_error_of_a_setting_stands_beside_its_field(chair: WebClient) -> N
 
 async def test_voter_is_emailed_at_once_and_the_chair_enters_her_vote(site: Site, chair: WebClient) -> None:
     form = await chair.get("/harmattan/ask/poll.open")
-    assert "Now 4 members, individually" not in form.visible_text
+    assert "10:04 4 members, individually" not in form.visible_text
     values = {"question": "Go ahead?", "closes": "in 3 hours"}
-    assert "Now 4 members, individually" in (await submit_web_form(chair, "Preview", form, **values)).visible_text
+    assert "10:04 4 members, individually" in (await submit_web_form(chair, "Preview", form, **values)).visible_text
     page = await submit_web_form(chair, "Post poll", form, **values)
-    await site.world.advance(minutes=1)
+    await site.world.advance(minutes=2)
     assert any("Go ahead?" in email["Subject"] for email in site.mail_server.take_emails())
 
     page = await submit_web_form(chair, "No", page)
