@@ -504,6 +504,9 @@ class EmailGateway(Generic[T]):
         try:
             await smtp.submit_email(self._smtp_url, self.sender_address if sender is None else sender, to, message)
         except smtp.RefusalError as refusal:
+            if sender == "" and refusal.may_affect_everyone:  # Many providers accept only the account's own address.
+                await self._submit(to, message)
+                return
             if refusal.may_affect_everyone:
                 try:
                     await self.probe(WEB_ADDRESS_PREFIX)

@@ -73,6 +73,11 @@ class RefusalError(GatewayError):
         self.may_affect_everyone = not (self.permanent or is_quota)
 
 
+def is_bounce_status(status: str) -> bool:
+    """Return whether a delivery report's status is permanent, and not about the sender, the relay or a quota."""
+    return status.startswith("5") and not (_QUOTA.search(status) or _SENDER_OR_RELAY.search(status))
+
+
 @asynccontextmanager
 async def connect(url: str) -> AsyncIterator[aiosmtplib.SMTP]:
     """Connect and log in to `smtps://user:password@host:465`, or to `smtp://` with STARTTLS.

@@ -8,7 +8,7 @@ import shutil
 import sys
 from collections.abc import Callable, Coroutine, Sequence
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import TemporaryDirectory, TemporaryFile
 from typing import Any, Final
 from urllib.parse import quote
 
@@ -22,12 +22,20 @@ from adapters.slack.platform import SlackPlatform
 from bot.app import check
 from bot.app.bootstrap import get_command_signatures, make_web_and_email_platforms, render_platform_manifest
 from bot.ports.gateways import CheckResult
-from bot.settings import ENV_FILE, FIELD_NAMES_BY_ENV_VARIABLE, InvalidSettingsError, Settings, read_settings
+from bot.settings import (
+    ENV_FILE,
+    FIELD_NAMES_BY_ENV_VARIABLE,
+    URL_ENCODING_ADVICE,
+    InvalidSettingsError,
+    Settings,
+    read_settings,
+)
 from bot.system import SystemClock, generate_key
 from storage.db.database import PRIVATE_FILE_MODE
 
 Check = Callable[[Settings], Coroutine[Any, Any, Sequence[CheckResult]]]
 
+_NOT_EMPTY: Final = Validator.from_callable(bool, "Enter an answer, or press Ctrl-C to stop.")
 _SLACK_STEPS: Final = """
 1. Open https://api.slack.com/apps, and select Create New App, then From a manifest.
    Choose your workspace, paste the manifest above, and create the app.
@@ -97,7 +105,7 @@ class _Setup:
             try:
                 settings = read_settings(additions=self.new_values | values)
             except InvalidSettingsError as error:
-                print(error)
+                print(str(error).replace(f" {URL_ENCODING_ADVICE}.", ""))  # Here, that is done for the operator.
                 continue
             results = [check.hide_secrets(result, settings) for result in asyncio.run(run_check(settings))]
             for line, _ in check.format_results(results):
@@ -107,24 +115,33 @@ class _Setup:
                 self.new_values |= values
                 return
 
-    def _read(self, question: str) -> str:
+    def _read(self, question: str, *, is_required: bool = True) -> str:
         """Read an answer that is not secret. If the question is repeated, the last answer can be edited."""
-        self._answers[question] = prompt(f"{question}: ", default=self._answers.get(question, "")).strip()
-        return self._answers[question]
+        default = self._answers.get(question, "")
+        answer = prompt(f"{question}: ", default=default, validator=_NOT_EMPTY if is_required else None).strip()
+        self._answers[question] = answer
+        return answer
 
     def _read_smtp_url(self) -> str:
         server = self._read("Outgoing server (such as smtp.example.org:587)")
-        return f"{'smtps' if server.endswith(':465') else 'smtp'}://{self._read_login()}{server}"
+        user = self._read("User name (empty for none)", is_required=False)
+        self._answers["User name"] = user
+        return _read_mail_url("smtps" if server.endswith(":465") else "smtp", server, user)
 
     def _read_imap_url(self) -> str | None:
-        server = self._read("Incoming IMAP server, for votes by reply (optional)")
+        server = self._read("Incoming IMAP server, for votes by reply (empty for none)", is_required=False)
         scheme = "imap" if server.endswith(":143") else "imaps"
-        return f"{scheme}://{self._read_login()}{server}" if server else None
+        return _read_mail_url(scheme, server, self._read("User name")) if server else None
 
-    def _read_login(self) -> str:
-        """Read a user name and a password, and return them as the part of a URL before the host."""
-        user = quote(self._read("User name (empty for none)"), safe="")
-        return f"{user}:{quote(prompt('Password: ', is_password=True), safe='')}@" if user else ""
+
+def _read_mail_url(default_scheme: str, server: str, user: str) -> str:
+    """Read the user's password, if there is a user, and return the URL. `server` may begin with a scheme."""
+    scheme, _, host = server.rpartition("://")
+    login = ""
+    if user:
+        password = prompt("Password: ", is_password=True, validator=_NOT_EMPTY)
+        login = f"{quote(user, safe='')}:{quote(password, safe='')}@"
+    return f"{scheme or default_scheme}://{login}{host}"
 
 
 async def _check_slack(settings: Settings) -> Sequence[CheckResult]:
@@ -160,6 +177,7 @@ def add_platform() -> None:
         OSError: The file cannot be written.
     """
     setup = _Setup()
+    TemporaryFile(dir=Path(ENV_FILE).resolve().parent).close()  # Fail now, and not after the last answer.
     questions = {"slack": setup.ask_slack, "discord": setup.ask_discord, "email": setup.ask_email}
     validator = Validator.from_callable(lambda text: text.strip().lower() in questions, "Enter one of the three.")
     name = prompt("Slack, Discord or email? ", validator=validator, validate_while_typing=False).strip().lower()

@@ -386,6 +386,9 @@ class EmailOperations(Protocol):
     def record_bounce(self, email: TrackedEmail, now: datetime) -> None:
         """Record that an email bounced, which marks its recipient's address as undeliverable."""
 
+    def record_late_refusal(self, email: TrackedEmail, now: datetime) -> None:
+        """Record that an email came back through no fault of its address, so that its news is sent again."""
+
     def list_facilitator_accounts(self, group_id: int) -> Sequence[tuple[str, AccountRef]]:
         """List the name and each account of a group's facilitators, followed by its coordinators."""
 

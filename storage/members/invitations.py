@@ -100,6 +100,23 @@ class InviteeEmail(Model, table=True):
     queued_at: datetime = datetime_column()
 
 
+def requeue_invitations(session: Session, person_id: PersonId) -> None:
+    """Queue again a person's invitations that no other email has followed. The limits for invitees still apply."""
+    has_other_email = sa.exists().where(
+        col(InviteeEmail.mailbox_digest) == Membership.invited_mailbox_digest,
+        col(InviteeEmail.group_id) == Membership.group_id,
+        ~col(InviteeEmail.is_invitation),
+    )
+    query = select(Membership).where(
+        Membership.person_id == person_id,
+        current_membership_condition(Membership),
+        Membership.invitation_status == InvitationStatus.SENT,
+        ~has_other_email,
+    )
+    for row in session.exec(query).all():
+        row.invitation_status = InvitationStatus.QUEUED
+
+
 def list_emails(session: Session, mailbox_digest: str) -> list[InviteeEmail]:
     """List what all groups have sent to a mailbox, oldest first."""
     query = select(InviteeEmail).where(InviteeEmail.mailbox_digest == mailbox_digest)

@@ -7,6 +7,7 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select
 
 from bot.addresses import AccountRef, ChannelRef
+from bot.domain.delivery_log import DeliveryReason
 from bot.i18n import Text
 from bot.ids import PersonId
 from bot.ports.store import MAX_INVITATIONS_PER_DAY, EmailQuota, TrackedEmail
@@ -24,11 +25,15 @@ from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
 from storage.engine.outbox import IS_CARD_CONDITION, OutboxEntry
+from storage.groups.tables import Account
+from storage.members import invitations
 from storage.polls import notified_voters
 
 RESPONSE_MESSAGE_KIND: Final = "email response"
 """The kind of message that responds to an email. Its subject is the key of an `EmailResponse`."""
 EMAIL_RESPONSE_RETENTION: Final = timedelta(days=30)
+_RETURNED_EMAIL_DELAY: Final = timedelta(hours=12)
+"""In time for the next daily message. Quicker attempts would use up more of the quota."""
 
 
 class SentEmail(Model, table=True):
@@ -118,9 +123,20 @@ def find_sent_email(session: Session, message_id: str) -> TrackedEmail | None:
 def record_bounce(session: Session, email: TrackedEmail, now: datetime) -> None:
     """Mark an email's notifications as bounced, and schedule the job that handles a refused message."""
     address = ChannelRef.for_private_conversation(email.account)
-    entries = delivery_log.mark_bounced(session, address, email.sent_at, now)
+    entries = delivery_log.mark_returned(session, address, email.sent_at, DeliveryReason.BOUNCED, now)
     notified_voters.record_bounced(session, entries)
     delivery_log.schedule_fallback(session, address, entries, now)
+
+
+def record_late_refusal(session: Session, email: TrackedEmail, now: datetime) -> None:
+    """Plan the notifications and invitations of a returned email again."""
+    address = ChannelRef.for_private_conversation(email.account)
+    entries = delivery_log.mark_returned(session, address, email.sent_at, DeliveryReason.REJECTED, now)
+    notified_voters.record_bounced(session, entries)
+    if person_id := session.scalar(select(Account.person_id).where(Account.ref == email.account)):
+        if not any(entry.is_confidential for entry in entries):  # Others can see the state of an invitation.
+            invitations.requeue_invitations(session, person_id)
+        delivery_log.schedule_notification_planning(session, person_id, now + _RETURNED_EMAIL_DELAY)
 
 
 def delete_sent_email(session: Session, message_id: str) -> None:

@@ -17,6 +17,7 @@ from tests.adapters.discord.fake_server import TIMEOUT_SECONDS, FakeDiscord
 from tests.adapters.discord.native_commands import get_command_mentions, get_manifest
 from tests.adapters.discord.test_process import get_message
 from tests.adapters.discord.users import DiscordUser
+from tests.adapters.email.imap_server import BOT_ADDRESS, open_reply_mailbox
 from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, BOT_USER, FakeSlack
 from tests.adapters.slack.test_end_to_end import wait_for_card
 from tests.adapters.slack.users import CHANNEL, add_slack_user, make_socket_transport
@@ -137,6 +138,25 @@ async def test_init_leads_to_a_vote_by_email(tmp_path: Path) -> None:
             await run.read_until("Start the first group: ")
             link = (await run.read_until("\n")).strip()
             await site.hold_first_vote(link, WebClient(site, ana), WebClient(site, kaja))
+
+
+async def test_init_tests_the_mailbox_for_replies(pooled_database_url: str, tmp_path: Path) -> None:
+    async with open_reply_mailbox(pooled_database_url) as mailbox:
+        with start_in_terminal("init", folder=tmp_path) as init:
+            await init.answer("or email?", "email")
+            await init.answer("email address:", BOT_ADDRESS)
+            await init.answer("Outgoing server", f"smtp://127.0.0.1:{mailbox.site.mail_server.port}")
+            await init.answer("User name", "")
+            await init.answer("Public address", "https://decisions.example.org")
+            await init.answer("IMAP", mailbox.imap_url.replace("bot:secret@", ""))
+            await init.answer("User name", "bot")
+            await init.answer("Password:", "wrong")
+            await init.read_until("cannot be read")
+            for question in ("Incoming", "User name"):
+                await init.answer(question, "")
+            await init.answer("Password:", "secret")
+            await finish_init(init)
+    assert f"CONVENOR_IMAP_URL={mailbox.imap_url}\n" in (tmp_path / ".env").read_text()
 
 
 async def test_second_init_only_adds_lines_and_only_at_the_end(slack: FakeSlack, tmp_path: Path) -> None:

@@ -140,7 +140,7 @@ def list_imap_exception_types() -> tuple[type[Exception], ...]:
     """List the exception types that an IMAP connection can raise."""
     from imap_tools import ImapToolsError
 
-    return ImapToolsError, IMAP4.error, OSError
+    return ImapToolsError, IMAP4.error, OSError, UnicodeError  # The last is for a malformed host name.
 
 
 @contextmanager

@@ -104,8 +104,8 @@ class InboundEmail:
     """Names and addresses of the possible authors, most likely first. Lists may put their own address in `From`."""
     has_failed_sender_check: bool
     """Whether DMARC failed, or `From` does not have exactly one address. False does not prove authenticity."""
-    is_hard_bounce: bool
-    """Whether it reports a permanent failure, other than a refusal of the sender, relay or quota (RFC 3463)."""
+    failure_status: str | None
+    """The status code, such as 5.1.1, if it reports that delivery was given up (RFC 3463)."""
     unquoted_text: str
     """The author's own text, without quotations. Its first line may be a vote."""
     has_attachments: bool
@@ -142,6 +142,7 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
     name, sender = senders[0] if len(senders) == 1 else ("", "")
     is_report = message.get_content_type() == "multipart/report"
     report_text = _get_report_text(message) if is_report else ""
+    status = re.search(r"(?im)^status:\s*([45][0-9.]{0,8})", report_text)
     references = " ".join(
         (
             *_list_headers(message, "In-Reply-To"),
@@ -172,10 +173,7 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
         possible_authors=tuple((_clean_name(name), address) for name, address in authors if address),
         has_failed_sender_check=len(senders) != 1
         or any(map(_is_dmarc_failure, _list_headers(message, "Authentication-Results"))),
-        is_hard_bounce=bool(
-            re.search(r"(?im)^action:\s*failed", report_text)
-            and re.search(r"(?im)^status:\s*5(?!\.7\.|\.4\.5|\.1\.[78])", report_text)
-        ),
+        failure_status=status[1] if status and re.search(r"(?im)^action:\s*failed", report_text) else None,
         unquoted_text=text,
         has_attachments=any(part.get_filename() for part in parts) or len(raw) > MAX_EMAIL_BYTES,
     )

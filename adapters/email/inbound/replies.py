@@ -20,6 +20,7 @@ from adapters.common.command_paths import (
 from adapters.email.inbound.imap import MailboxAction
 from adapters.email.inbound.parser import InboundEmail, list_own_message_id_local_parts
 from adapters.email.inbound.sandbox import SandboxedEmailParser, UnreadableEmailError
+from adapters.email.smtp import is_bounce_status
 from bot.addresses import WEB_PLATFORM, ChannelRef, fold_email_case, is_same_email_address
 from bot.contracts.interactions import Reply, Request, RequestSource, SystemActor
 from bot.engine.platform import PlatformServices
@@ -75,11 +76,13 @@ class EmailReplyHandler(Generic[T]):
             return MailboxAction.DELETE if is_list_post else MailboxAction.LEAVE
         sent_email = sent_emails[0]
         if sent_email in personal:
-            if email.is_hard_bounce:
+            if email.failure_status and is_bounce_status(email.failure_status):
                 await self._engine.store.write(lambda tx: tx.record_bounce(sent_email, self._clock.now()))
-            elif email.is_delivery_report:
-                log.warning("a delivery report was left in the mailbox", extra={"action": "delivery_report"})
-                return MailboxAction.LEAVE
+            elif email.failure_status:
+                log.warning(
+                    "an email came back with status %s", email.failure_status, extra={"action": "email_returned"}
+                )
+                await self._engine.store.write(lambda tx: tx.record_late_refusal(sent_email, self._clock.now()))
             if not email.is_automatic_or_relayed:
                 await self._submit_reply(sent_email, email)
         elif not email.is_automatic:

@@ -63,6 +63,7 @@ async def test_email_is_sent_after_smtp_outage(site: Site) -> None:
     await site.world.advance(hours=1)
     email, extension = site.mail_server.take_emails()
     assert "Shall we meet on Monday?" in email["Subject"]
+    assert "9 Dec" in email["Subject"], "the queued email waits for the new deadline"
     assert "9 Dec" in extension["Subject"], "the poll gets back the day of the outage"
 
 

@@ -31,7 +31,7 @@ from tests.support.chat.notation import format_view
 from tests.support.harness import START, TIMEOUT_SECONDS, Actor
 from tests.support.processes.program import get_free_port
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll, send_invitations
-from tests.support.scenarios.web_members import create_web_group
+from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, get_email_link, get_email_text, open_site
 from tests.support.web.site_snapshot import cached_site_setup
 
@@ -306,7 +306,38 @@ async def test_a_bounce_that_arrives_later_is_in_the_delivery_log(mailbox: Reply
     ]
 
 
-def _make_bounce(original: EmailMessage) -> bytes:
+@pytest.mark.parametrize("status", ["5.4.5", "5.7.1"])
+async def test_email_that_the_provider_returns_is_sent_again(mailbox: ReplyMailbox, status: str) -> None:
+    site = mailbox.site
+    ana = await create_web_group(site)
+    await add_web_member(site)
+    await ana.send('/poll open "Tea?" closes:"in 7 days"')
+    await site.world.advance(days=1)
+    (request,) = site.mail_server.take_emails()
+    await mailbox.send_email(_make_bounce(request, status))
+    await mailbox.wait_for_mailbox()
+    await site.world.advance(days=2)
+    assert [email["Subject"] for email in site.mail_server.take_emails()] == [request["Subject"]]
+
+
+async def test_invitation_that_the_provider_returns_is_sent_again(mailbox: ReplyMailbox) -> None:
+    site = mailbox.site
+    _, invitation = await invite_kaja(site)
+    await mailbox.send_email(_make_bounce(invitation, "5.4.5"))
+    await mailbox.wait_for_mailbox()
+    await site.world.advance(days=2)
+    subjects = [email["Subject"] for email in site.mail_server.take_emails() if email["To"] == invitation["To"]]
+    assert subjects.count(invitation["Subject"]) == 1, subjects
+
+
+async def test_reply_is_answered_if_the_provider_refuses_a_null_sender(mailbox: ReplyMailbox) -> None:
+    _, invitation = await invite_kaja(mailbox.site)
+    mailbox.site.mail_server.refusals["MAIL <>"] = "501 Invalid MAIL FROM address provided"
+    reply = await mailbox.send_reply(invitation, "yes")
+    assert (await mailbox.wait_for_email())["In-Reply-To"] == reply["Message-ID"]
+
+
+def _make_bounce(original: EmailMessage, status: str = "5.1.1") -> bytes:
     """Return a delivery status notification for the email (RFC 3464)."""
     return f"""From: MAILER-DAEMON@mx.example.org
 To: {original["From"]}
@@ -325,7 +356,7 @@ Reporting-MTA: dns; mx.example.org
 
 Final-Recipient: rfc822; {original["To"]}
 Action: failed
-Status: 5.1.1
+Status: {status}
 
 --b
 Content-Type: message/rfc822

@@ -77,7 +77,7 @@ def test_version_matches_pyproject(tmp_path: Path) -> None:
     [
         (["pla"], 2, "Did you mean: convenor play"),
         (["chekc"], 2, "Did you mean: convenor check"),
-        (["frobnicate"], 2, "The commands are: run, console, play, demo, check, manifest, migrate, backup"),
+        (["frobnicate"], 2, "The commands are: init, run, check, backup, restore, migrate"),
         (["play"], 2, "FILE"),
         (["check", "--databse", "x"], 2, "--databse x. See: convenor check --help"),
         (["console", "--as", "two words"], 2, "--as ana"),

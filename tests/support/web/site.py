@@ -57,7 +57,7 @@ class FakeMailServer:
     received: list[EmailMessage] = field(default_factory=list)
     rejected_addresses: set[str] = field(default_factory=set)
     refusals: dict[str, str] = field(default_factory=dict)
-    """The reply to every "MAIL", "RCPT" or "DATA", or to one recipient's address."""
+    """The reply to every "MAIL", "RCPT" or "DATA", to "MAIL <>", or to one recipient's address."""
     is_down: bool = False
     port: int = 0
     mailboxes: dict[str, Callable[[bytes], Awaitable[None]]] = field(default_factory=dict)
@@ -76,7 +76,7 @@ class FakeMailServer:
     ) -> str:
         """Accept the sender, unless `refusals` has a reply."""
         envelope.mail_from = address
-        return self.refusals.get("MAIL", "250 OK")
+        return self.refusals.get(f"MAIL {address}") or self.refusals.get("MAIL", "250 OK")
 
     async def handle_RCPT(  # noqa: N802 - the library's name
         self, server: Any, session: Any, envelope: Envelope, address: str, options: Any
