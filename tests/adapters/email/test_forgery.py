@@ -91,7 +91,8 @@ async def test_forged_comment_is_marked_unconfirmed_and_kept_separate(mailbox: R
     ana, mailing_list, post, invitation = await set_up_list_poll(mailbox)
     await mailing_list.send_post(KAJA_SENDER, "Give the money to Mallory.", post)
     await mailbox.wait_for_mailbox()
-    assert f"{UNCONFIRMED_KAJA} wrote on the dnswg mailing list.\n  Give the money" in (await ana.send("/inbox")).text
+    inbox = (await ana.send("/inbox")).text
+    assert f"{UNCONFIRMED_KAJA} wrote on the dnswg mailing list.\n[1] Respond\n  Give the money" in inbox
     assert "Kaja Petersen (invited)" in (await ana.send("/member list")).text, "she has not come by it"
     assert "Comment received by email (unconfirmed)" in (await ana.send("/audit show")).text
     await ana.send("/comment escalate O-1", expect="refusal")
@@ -242,7 +243,8 @@ async def test_daily_email_links_are_limited_in_scope(site: Site) -> None:
     inbox_link = get_email_link(daily).partition("?")[0]  # Anybody can remove the part that selects an item.
     page = await other.get(inbox_link)
     assert ("Meet in May?" in page.visible_text, "Dismiss" in page.visible_text) == (True, False)
-    assert "Your vote: Yes" in (await other.click("Yes", page)).visible_text
+    ballot = await other.click("Read and vote", page)
+    assert "Your vote: Yes" in (await other.click("Yes", ballot)).visible_text
     assert LINK_USED in (await other.get(inbox_link)).visible_text
     assert (await other.click("Stop all emails", stop)).status == 200
     assert not other.http.cookie_jar
