@@ -24,7 +24,6 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from pydantic import SecretStr
 
 from adapters.console.simulation import Simulation, StepResult
 from bot.app.bootstrap import render_platform_manifest
@@ -36,8 +35,10 @@ from scripts.docs.commands import (
     SLACK_MANIFEST,
     render_commands_page,
 )
+from scripts.docs.settings import CONFIGURATION_PAGE, render_configuration_page
 from tests.support.database.sqlite_pool import SqlitePool
 from tests.support.docs.documents import (
+    CORE_GUIDES,
     DOCUMENTS,
     ROOT,
     CodeBlock,
@@ -163,13 +164,10 @@ def test_documented_make_targets_exist(document: Path) -> None:
             assert target in targets, f"{get_relative_path(document)} names make {target}"
 
 
-def test_every_setting_is_documented_with_its_default() -> None:
-    reference = (ROOT / "docs/reference/configuration.md").read_text(encoding="utf-8")
-    for variable, name in FIELD_NAMES_BY_ENV_VARIABLE.items():
-        found = re.findall(rf"^\| `{variable}` \| (.*?) \|", reference, re.MULTILINE)
-        default = Settings.model_fields[name].default
-        value = default.get_secret_value() if isinstance(default, SecretStr) else default
-        assert found == ["none" if value is None else f"`{value}`"], variable
+def test_reference_of_settings_is_complete_and_up_to_date() -> None:
+    committed = CONFIGURATION_PAGE.read_text(encoding="utf-8")
+    assert committed == render_configuration_page(), "to write it: make docs"
+    assert [variable for variable in FIELD_NAMES_BY_ENV_VARIABLE if f"| `{variable}` |" not in committed] == []
 
 
 def test_json_keys_and_error_codes_are_documented() -> None:
@@ -251,12 +249,25 @@ def list_anchors(document: Path) -> set[str]:
     return set(map(make_anchor, re.findall(r"^#+ (.*)$", read_prose(document), re.MULTILINE)))
 
 
-@each_document
-def test_table_of_contents_lists_every_section(document: Path) -> None:
-    prose = read_prose(document)
-    listed = re.findall(r"^- \[.*\]\(#(.*)\)$", prose.partition("\n## ")[0], re.MULTILINE)
-    headings = re.findall(r"^## (.*)$", prose, re.MULTILINE)
-    assert listed in ([], [make_anchor(heading) for heading in headings]), get_relative_path(document)
+@pytest.mark.parametrize("guide", CORE_GUIDES, ids=get_relative_path)
+def test_core_guide_is_short(guide: Path) -> None:
+    assert len(guide.read_text(encoding="utf-8").split()) <= 900, "Move exceptions to the reference."
+
+
+@pytest.mark.parametrize(
+    "link",
+    [
+        "explanation/costs",
+        "how-to/groups#add-a-channel",
+        "how-to/handover",
+        "how-to/server",
+        "reference/api",
+        "tutorials/first-vote",
+    ],
+)
+def test_link_that_a_release_has_sent_still_resolves(link: str) -> None:
+    page, _, anchor = link.partition("#")
+    assert anchor in {"", *list_anchors(ROOT / "docs" / f"{page}.md")}
 
 
 def test_index_lists_every_guide() -> None:

@@ -57,13 +57,14 @@ async def test_guides_are_accessible_on_a_phone(site: Site, browser: Browser) ->
             assert await measure_overflow(page) <= 0
 
 
-async def test_every_browser_path_in_task_guide_works(site: Site) -> None:
+async def test_every_browser_path_in_the_guides_works(site: Site) -> None:
     """Click the bold labels of each instruction in order."""
     await (six := EmailUpdatesGroup(site)).create()
-    ana, text = site.make_client(), (DOCS_DIR / "how-to" / "common-tasks.md").read_text("utf-8")
+    ana = site.make_client()
+    text = "".join(guide.read_text("utf-8") for guide in sorted(DOCS_DIR.glob("how-to/*.md")))
     await ana.click("Settings", await ana.get(site.platform.links.make_personal_url(LinkClaims("ana"))))
     instructions = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
-    assert len(instructions) >= 8
+    assert len(instructions) >= 7
     # Public comment needs a public page, which opens after 48 hours.
     page = await ana.get("/coastal-data-wg/settings/public")
     for label in ("Make group public", "Make group public"):

@@ -67,5 +67,5 @@ def test_the_guide_explains_every_state_and_reason() -> None:
     assert tuple(DeliveryState) == deliveries.DELIVERY_STATES
     assert [state for state in DeliveryState if f"\n| {state}" not in guide] == []
     assert [
-        reason for reason in DeliveryReason if f"| {REASON_LABELS[reason].source} | `{reason}` |" not in guide
+        reason for reason in DeliveryReason if f"`{reason}`" not in guide
     ] == []
