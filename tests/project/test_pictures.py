@@ -8,7 +8,7 @@ from xml.etree import ElementTree as ET
 import pytest
 
 from scripts.docs import data_model
-from scripts.docs.pictures import canvas, languages, slack, terminal, web
+from scripts.docs.pictures import canvas, languages, replies, slack, terminal, web
 from tests.support.web.browser import Browser, measure_overflow
 
 PICTURES = sorted(terminal.SCRIPTS_DIR.glob("*.play"))
@@ -50,6 +50,12 @@ def test_slack_pictures_are_up_to_date() -> None:
         root = ET.fromstring(committed)
         described = [line.strip() for line in root.findtext("{*}desc", "").split("\n")]
         assert described == [line.strip() for line in canvas.extract_text_lines(committed)]
+
+
+async def test_pictures_of_the_tutorial_show_its_steps() -> None:
+    pictures = await replies.render_story_pictures()
+    assert "line-through" in pictures["story-amendment.svg"]
+    assert "Passed" in pictures["story-result.svg"]
 
 
 @pytest.mark.parametrize("language", languages.SETUP_COMMANDS)

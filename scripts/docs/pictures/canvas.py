@@ -7,18 +7,20 @@ import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from enum import StrEnum
 from html import escape, unescape
+from itertools import groupby
 
 from bot.frozen import frozen
 from scripts.docs.pictures.terminal import PICTURES_DIR
 
 FONT = "'Lato', 'Noto Sans', 'Helvetica Neue', 'DejaVu Sans', system-ui, sans-serif"
 MONOSPACE_FONT = "ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace"
-WIDTH, PADDING, LINE_HEIGHT = 500, 16, 22
+WIDTH, PADDING, LINE_HEIGHT = 580, 16, 22
 """The picture's width, the space around its content, and the height of a line, in pixels."""
 AVATAR_SIZE = 36
-CHARS_PER_LINE = 52
+CHARS_PER_LINE = 64
 """The number of characters at which a line wraps."""
-_SPAN_END = chr(0xE000)
+CHAR_WIDTH = 8
+"""The width of an average character in the widest of the fonts, in pixels."""
 
 
 @frozen
@@ -56,6 +58,7 @@ class TextStyle(StrEnum):
 
     PLAIN = ""
     BOLD = 'font-weight="700"'
+    STRUCK = 'text-decoration="line-through"'
     CODE = f'font-family="{MONOSPACE_FONT}" font-size="13"'
 
 
@@ -91,7 +94,6 @@ class ChatCanvas:
         badge_x = self._left + 79
         self._parts.append(f'<rect class="tag" x="{badge_x}" y="{PADDING}" width="31" height="16" rx="4"/>')
         self._draw_text(badge_x + 15, PADDING + 12, "APP", 'class="tagged" text-anchor="middle" font-size="10.5"')
-        self._draw_text(badge_x + 39, PADDING + 12, "09:00", 'class="quiet" font-size="12"')
         self._y = PADDING + 2 * LINE_HEIGHT - 4
 
     def add_gap(self, pixels: int = 8) -> None:
@@ -100,20 +102,28 @@ class ChatCanvas:
 
     def draw_heading(self, text: str) -> None:
         """Draw a heading in large bold type."""
-        self._draw_text(self._left, self._y, escape(text), 'font-size="18" font-weight="700"')
-        self._y += LINE_HEIGHT + 6
-
-    def draw_line(self, spans: Iterable[TextSpan]) -> None:
-        """Draw a line of styled text, wrapping it if it is too long."""
-        for piece in _wrap_spans(spans):
-            self._draw_text(self._left, self._y, piece)
+        for piece in textwrap.wrap(text, CHARS_PER_LINE - 12):
+            self._draw_text(self._left, self._y, escape(piece), 'font-size="18" font-weight="700"')
             self._y += LINE_HEIGHT
 
-    def draw_overflow_menu(self) -> None:
-        """Draw a closed overflow menu to the right of the next line."""
-        x = WIDTH - PADDING - 32
-        self._draw_box(x, self._y - 20, 32, 'class="button"')
-        self._draw_text(x + 16, self._y, "⋯", 'text-anchor="middle"')
+    def draw_line(self, spans: Iterable[TextSpan], *, margin: int, is_quote: bool) -> None:
+        """Draw a line of styled text, wrapped so that `margin` pixels stay free on the right."""
+        indent = 14 if is_quote else 0
+        for piece in _wrap_spans(spans, CHARS_PER_LINE - (margin + indent) // CHAR_WIDTH):
+            if is_quote:
+                self._parts.append(
+                    f'<rect class="tag" x="{self._left}" y="{self._y - 16}" width="4" height="{LINE_HEIGHT}"/>'
+                )
+            self._draw_text(self._left + indent, self._y, piece)
+            self._y += LINE_HEIGHT
+
+    def draw_accessory(self, label: str) -> int:
+        """Draw a button to the right of the next line, and return its width in pixels."""
+        width = CHAR_WIDTH * len(label) + 24
+        x = WIDTH - PADDING - width
+        self._draw_box(x, self._y - 20, width, 'class="button"')
+        self._draw_text(x + width // 2, self._y, escape(label), 'text-anchor="middle" font-size="14" font-weight="600"')
+        return width
 
     def draw_footnote(self, text: str) -> None:
         """Draw wrapped text in small, muted type."""
@@ -125,7 +135,10 @@ class ChatCanvas:
         """Draw a row of buttons. The one labelled `primary` is filled with colour."""
         x = self._left
         for label in labels:
-            width = 8 * len(label) + 26
+            width = CHAR_WIDTH * len(label) + 26
+            if x + width > WIDTH - PADDING:
+                x = self._left
+                self._y += LINE_HEIGHT + 14
             is_primary = label == primary
             self._draw_box(x, self._y - 20, width, 'fill="#00593c"' if is_primary else 'class="button"')
             fill = ' fill="#fff"' if is_primary else ""
@@ -147,15 +160,16 @@ class ChatCanvas:
             self._draw_text(self._left, self._y + 56, escape(hint), 'class="quiet" font-size="13"')
         self._y += 88 if hint else 68
 
-    def draw_radio_buttons(self, label: str, options: Sequence[str]) -> None:
+    def draw_radio_buttons(self, label: str, options: Sequence[str], chosen: str) -> None:
         """Draw a labelled group of radio buttons."""
         self._draw_text(self._left, self._y, escape(label), TextStyle.BOLD)
         for option in options:
             self._y += LINE_HEIGHT + 4
             box = f'x="{self._left}" y="{self._y - 13}" width="16" height="16" rx="8"'
-            self._parts.append(f'<rect class="button" {box}/>')
+            style = 'fill="#1264a3"' if option == chosen else 'class="button"'
+            self._parts.append(f"<rect {style} {box}/>")
             self._draw_text(self._left + 26, self._y, escape(option))
-        self._y += LINE_HEIGHT
+        self._y += LINE_HEIGHT + 12
 
     def render_svg(self) -> str:
         """Return the finished SVG, which follows the viewer's light or dark mode.
@@ -204,20 +218,16 @@ def extract_text_lines(svg: str) -> list[str]:
     return [unescape(re.sub(r"<[^>]*>", "", line)) for line in lines]
 
 
-def _wrap_spans(spans: Iterable[TextSpan]) -> Iterator[str]:
-    """Wrap styled spans into lines of SVG markup.
-
-    During wrapping, a private-use character stands in for each style.
-    """
-    styles = list(TextStyle)
-    plain = "".join(
-        text if style is TextStyle.PLAIN else f"{chr(ord(_SPAN_END) + styles.index(style))}{text}{_SPAN_END}"
-        for style, text in spans
-    )
-    for piece in textwrap.wrap(plain, CHARS_PER_LINE) or [""]:
-        markup = escape(piece)
-        for number, style in enumerate(styles):
-            if style is not TextStyle.PLAIN:
-                styled = re.compile(f"{chr(ord(_SPAN_END) + number)}([^{_SPAN_END}]*)({_SPAN_END}|$)")
-                markup = styled.sub(rf"<tspan {style}>\1</tspan>", markup)
-        yield markup.replace(_SPAN_END, "")
+def _wrap_spans(spans: Iterable[TextSpan], width: int) -> Iterator[str]:
+    """Wrap styled spans into lines of SVG markup, each of at most `width` characters."""
+    characters = [(style, character) for style, text in spans for character in text]
+    plain = "".join(character for _, character in characters)
+    end = 0
+    for piece in textwrap.wrap(plain, width) or [""]:
+        start = plain.index(piece, end)
+        end = start + len(piece)
+        markup = ""
+        for style, run in groupby(characters[start:end], key=lambda pair: pair[0]):
+            text = escape("".join(character for _, character in run))
+            markup += f"<tspan {style}>{text}</tspan>" if style else text
+        yield markup

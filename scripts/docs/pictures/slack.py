@@ -21,7 +21,9 @@ from bot.contracts.interactions import Form
 from scripts.docs.pictures.canvas import SLACK_THEME, ChatCanvas, TextSpan, TextStyle, write_pictures
 from scripts.docs.pictures.terminal import create_sample_poll, open_simulation
 
-_MRKDWN_PATTERN = re.compile(r"\*([^*\n]+)\*|`([^`\n]+)`|<!date\^[^|>]*\|([^>]*)>|<([^>]*)>")
+_STYLED_TEXT = re.compile(r"([*`~])(.+?)\1")
+_STYLES = {"*": TextStyle.BOLD, "`": TextStyle.CODE, "~": TextStyle.STRUCK}
+_LINK_OR_DATE = re.compile(r"<(?:[^|>]*\|)?([^>]*)>")
 Json = dict[str, Any]
 
 
@@ -34,9 +36,9 @@ def render_pictures() -> dict[str, str]:
     """Render the Slack pictures as SVG, keyed by file name."""
     card, pinned, modal = asyncio.run(_make_sample_blocks())
     return {
-        "slack-card.svg": _render_svg("A card of a poll in Slack", card),
-        "slack-pinned.svg": _render_svg("The pinned card of a group in Slack", pinned),
-        "slack-modal.svg": _render_svg("The window that asks for a new poll in Slack", modal),
+        "slack-card.svg": render_svg("A card of a poll in Slack", card),
+        "slack-pinned.svg": render_svg("The pinned card of a group in Slack", pinned),
+        "slack-modal.svg": render_svg("The window that asks for a new poll in Slack", modal),
     }
 
 
@@ -58,7 +60,8 @@ async def _make_sample_blocks() -> tuple[list[Json], ...]:
         return *(render_post_pages(content, 1)[0].blocks for content in (card, pinned)), modal_blocks
 
 
-def _render_svg(title: str, blocks: Sequence[Json]) -> str:
+def render_svg(title: str, blocks: Sequence[Json]) -> str:
+    """Draw the Block Kit blocks of a message or a modal."""
     canvas = ChatCanvas(title, SLACK_THEME, is_message=all(block["type"] != "input" for block in blocks))
     for block in blocks:
         match block["type"]:
@@ -66,20 +69,16 @@ def _render_svg(title: str, blocks: Sequence[Json]) -> str:
                 canvas.draw_heading(block["text"]["text"])
                 canvas.add_gap(6)
             case "section":
-                if "accessory" in block:
-                    canvas.draw_overflow_menu()
-                for line in block["text"]["text"].replace(WORD_JOINER, "").split("\n"):
-                    canvas.draw_line(_parse_mrkdwn(line))
-                canvas.add_gap()
+                _draw_section(block, canvas)
             case "actions":
-                buttons = {button["text"]["text"]: button.get("style") for button in block["elements"]}
+                buttons = {_format_label(element): element.get("style") for element in block["elements"]}
                 primary = next((label for label, style in buttons.items() if style == "primary"), "")
                 canvas.draw_buttons(list(buttons), primary=primary)
             case "context":
                 (element,) = block["elements"]
                 for line in element["text"].splitlines():
                     canvas.draw_footnote("".join(text for _, text in _parse_mrkdwn(line)))
-                canvas.add_gap()
+                canvas.add_gap(12)
             case "divider":
                 canvas.add_gap()
             case "input":
@@ -87,6 +86,23 @@ def _render_svg(title: str, blocks: Sequence[Json]) -> str:
             case other:
                 raise ValueError(f"cannot draw {other}")
     return canvas.render_svg()
+
+
+def _draw_section(block: Json, canvas: ChatCanvas) -> None:
+    margin = canvas.draw_accessory(_format_label(block["accessory"])) if "accessory" in block else 0
+    for line in block["text"]["text"].split("\n"):
+        canvas.draw_line(_parse_mrkdwn(line.removeprefix(">").lstrip()), margin=margin, is_quote=line.startswith(">"))
+    canvas.add_gap(12)
+
+
+def _format_label(element: Json) -> str:
+    match element:
+        case {"type": "overflow"}:
+            return "⋯"
+        case {"placeholder": {"text": placeholder}}:
+            return f"{placeholder} ▾"
+        case _:
+            return str(element["text"]["text"])
 
 
 def _draw_input(block: Json, canvas: ChatCanvas) -> None:
@@ -99,19 +115,19 @@ def _draw_input(block: Json, canvas: ChatCanvas) -> None:
             canvas.draw_field(label, hint, chosen["text"]["text"], is_select=True)
         case {"type": "datetimepicker", "initial_date_time": timestamp}:
             canvas.draw_field(label, hint, f"{datetime.fromtimestamp(timestamp, UTC):%d %B %Y, %H:%M}", is_select=True)
-        case {"type": "radio_buttons", "options": options}:
-            canvas.draw_radio_buttons(label, [option["text"]["text"] for option in options])
+        case {"type": "radio_buttons", "options": options, "initial_option": chosen}:
+            canvas.draw_radio_buttons(label, [option["text"]["text"] for option in options], chosen["text"]["text"])
         case other:
             raise ValueError(f"cannot draw {other}")
 
 
 def _parse_mrkdwn(line: str) -> Iterator[TextSpan]:
     """Split a line of Slack's mrkdwn into styled spans."""
+    line = _LINK_OR_DATE.sub(r"\1", line.replace(WORD_JOINER, ""))
     end = 0
-    for match in _MRKDWN_PATTERN.finditer(line):
+    for match in _STYLED_TEXT.finditer(line):
         yield TextStyle.PLAIN, unescape(line[end : match.start()])
-        bold, code, date, other = (unescape(text) if text else "" for text in match.groups())
-        yield ((TextStyle.BOLD, bold) if bold else (TextStyle.CODE, code) if code else (TextStyle.PLAIN, date or other))
+        yield _STYLES[match[1]], unescape(match[2])
         end = match.end()
     yield TextStyle.PLAIN, unescape(line[end:])
 

@@ -9,7 +9,6 @@ import pytest
 
 from bot.app import deliveries
 from bot.domain.delivery_log import DeliveryReason, DeliveryState
-from bot.rendering.delivery_log import REASON_LABELS
 from tests.support.processes.program import ROOT, run_convenor
 
 SCRIPT = """
@@ -66,6 +65,4 @@ def test_the_guide_explains_every_state_and_reason() -> None:
     guide = (ROOT / "docs" / "how-to" / "missing-reminder.md").read_text(encoding="utf-8")
     assert tuple(DeliveryState) == deliveries.DELIVERY_STATES
     assert [state for state in DeliveryState if f"\n| {state}" not in guide] == []
-    assert [
-        reason for reason in DeliveryReason if f"`{reason}`" not in guide
-    ] == []
+    assert [reason for reason in DeliveryReason if f"`{reason}`" not in guide] == []

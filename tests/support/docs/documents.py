@@ -16,7 +16,9 @@ from bot.frozen import frozen
 
 ROOT = Path(__file__).parents[3]
 DOCUMENTS = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/**/*.md"))]
-CORE_GUIDES = [ROOT / f"docs/how-to/{name}.md" for name in ("polls", "rotation", "action-items", "reminders", "digests")]
+CORE_GUIDES = [
+    ROOT / f"docs/how-to/{name}.md" for name in ("polls", "rotation", "action-items", "reminders", "digests")
+]
 DEMO_DOCUMENTS = [ROOT / "README.md", *CORE_GUIDES]
 """The documents whose every chat command can be typed into the demo."""
 _FENCE = re.compile(r"^ *```(\w*)[^\n]*\n(.*?)^ *```$", re.DOTALL | re.MULTILINE)

@@ -27,6 +27,7 @@ from tests.support.docs.documents import DOCUMENTS, TASK
 GUIDES = [document for document in DOCUMENTS if TASK.search(document.read_text(encoding="utf-8"))]
 _STEP = re.compile(r'\*\*(.+?)\*\*(?: to "(.+?)")?|\b[Oo]pen "(.+?)"')
 _PICTURE = re.compile(r'\s*<picture>\n.*\n<img src="../pictures/([\w-]+)\.webp"')
+_DRAWING = re.compile(r"\s*!\[.+\]\(../pictures/([\w-]+\.svg)\)")
 _DATE_FORMATS = {"date": "%Y-%m-%d", "datetime-local": "%Y-%m-%dT%H:%M"}
 """How a browser writes a value, by the type of its input."""
 
@@ -47,6 +48,8 @@ class Task:
     discord: str
     steps: list[Step]
     picture: str | None
+    drawing: str | None
+    """The file name of the drawn Slack message that follows it instead."""
 
 
 def list_tasks(guide: Path) -> list[Task]:
@@ -56,7 +59,12 @@ def list_tasks(guide: Path) -> list[Task]:
     for task in TASK.finditer(text):
         steps = [Step(step[1] or step[3], step[2]) for step in _STEP.finditer(task["browser"])]
         picture = _PICTURE.match(text, task.end())
-        tasks.append(Task(task["slack"], task["discord"], steps, picture[1] if picture else None))
+        drawing = _DRAWING.match(text, task.end())
+        tasks.append(
+            Task(
+                task["slack"], task["discord"], steps, picture[1] if picture else None, drawing[1] if drawing else None
+            )
+        )
     assert len(tasks) == text.count("- **Browser:**"), f"{guide.name} has a malformed task"
     return tasks
 
