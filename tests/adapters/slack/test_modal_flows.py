@@ -125,7 +125,8 @@ async def test_group_can_be_created_from_the_home_tab(slack: FakeSlack, rig: Sla
 
 async def test_home_tab_buttons_work(slack: FakeSlack, ana: SlackUser, ben: SlackUser) -> None:
     await ana.run_command('poll open "Tea?"')
-    assert "You voted *Yes*." in (await ben.click_button("Yes", await ben.open_home_as_message())).block_text
+    ballot = await ben.click_button("Read and vote", await ben.open_home_as_message())
+    assert "You voted *Yes*." in (await ben.click_button("Yes", ballot)).block_text
     await slack.wait_until(lambda: slack.home_tabs.get(ben.id), "the refreshed Home tab")
 
 
