@@ -30,3 +30,5 @@ CREATE_GROUP_PATH: Final = "group create"
 SIGN_OUT_PATH: Final = "account signout"
 CHANGE_EMAIL_PATH: Final = "account email"
 REVERT_EMAIL_CHANGE_COMMAND_PATH: Final = "account revert"
+OBJECTOR_ANSWER_PATHS: Final = ("objection resolve", "objection maintain")
+"""The objection's page asks these itself, below what has changed."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from adapters.common.command_paths import OBJECTOR_ANSWER_PATHS
 from adapters.common.links.buttons import make_button_url
 from adapters.common.links.signing import LinkSigner
 from bot.blocks import Button, ListItem
@@ -53,6 +54,8 @@ class EmailItemBuilder:
 
     def make_answer_links(self, buttons: Sequence[Button]) -> list[tuple[LazyText, str]]:
         """Link the buttons of an only item. Each answer opens its page, so no further button has to."""
+        if any(button.path in OBJECTOR_ANSWER_PATHS for button in buttons):
+            return [(Text("Read and answer"), self.personal_url)]
         answers = [button for button in buttons if not button.path.endswith(" show")]
         return self._make_links(answers or buttons)
 

@@ -119,19 +119,20 @@ async def make_urls_for_linked_titles(
 
 def render_email_text(blocks: Sequence[Block | EmailItem], locale: UserLocale, urls: Mapping[str, str]) -> str:
     """Render blocks as plain text paragraphs, with each title's URL on a line of its own."""
-    parts = (_render_block_text(block, locale, urls) for block in blocks)
+    markup = _TitleLinkMarkup(urls=urls)
+    parts = (_render_block_text(block, locale, markup) for block in blocks)
     text = "\n\n".join(filter(None, parts))
     for url in urls.values():
         text = re.sub(rf" ({re.escape(url)})(?!\S)", r"\n\1", text).replace(f"\n{url} ", f"\n{url}\n")
     return text
 
 
-def _render_block_text(block: Block | EmailItem, locale: UserLocale, urls: Mapping[str, str]) -> str:
+def _render_block_text(block: Block | EmailItem, locale: UserLocale, markup: EmailMarkup) -> str:
     if isinstance(block, EmailItem):  # Its page has the buttons, whose URLs would bury the text.
-        return f"{_render_block_text(block.row, locale, urls)}\n{block.url}"
+        return f"{_render_block_text(block.row, locale, markup)}\n{block.url}"
     if isinstance(block, ListItem):
         block = Paragraph(join_lines(block.title, block.text))
-    return render_plain_text((block,), locale, buttons=False, markup=_TitleLinkMarkup(urls=urls)).rstrip()
+    return render_plain_text((block,), locale, buttons=False, markup=markup).rstrip()
 
 
 def make_links_absolute(html: str, urls: Mapping[str, str]) -> str:

@@ -183,33 +183,38 @@ class PageMarkup(HtmlMarkup):
 
 
 @frozen
-class EmailHtmlMarkup(HtmlMarkup):
-    """Inline markup for one email, which names the time zone only with its first time of day."""
+class EmailMarkup(PlainMarkup):
+    """Inline markup for the plain text part of one email."""
 
-    sent_at: datetime | None = None
-    """Dates in the year of this instant omit the year."""
     shown_times: list[datetime] = field(default_factory=list)
 
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
-        """Render a date. The hour that daylight saving repeats always keeps its zone."""
-        locale = replace(locale, now=self.sent_at)
+        """Format a date. Only the first time of day names its city, and the hour that daylight saving repeats."""
         if not isinstance(date, ShortDay):
             self.shown_times.append(date.instant)
             if len(self.shown_times) > 1 and not is_repeated_time(localize_datetime(date.instant, locale)[0]):
-                return _render_time(date.instant, format_short_date(date, locale))
-        return HtmlMarkup.render_short_date(self, date, locale)
-
-
-class EmailMarkup(PlainMarkup):
-    """Inline markup for the plain text part of an email."""
-
-    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
-        """Format a date with its city, because the recipient's time zone is unknown."""
+                return format_short_date(date, locale)
         return format_date_with_city(date, locale)
 
     def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Append the URL to the link text, unless the text already contains it."""
         return f"{rendered} {target}" if isinstance(target, str) and target not in rendered else rendered
+
+
+@frozen
+class EmailHtmlMarkup(HtmlMarkup):
+    """Inline markup for one email, which names the time zone only with its first time of day."""
+
+    sent_at: datetime | None = None
+    """Dates in the year of this instant omit the year."""
+    plain: EmailMarkup = field(default_factory=EmailMarkup)
+
+    def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
+        """Render a short date as a `<time>` element."""
+        locale = replace(locale, now=self.sent_at)
+        if isinstance(date, ShortDay):
+            return HtmlMarkup.render_short_date(self, date, locale)
+        return _render_time(date.instant, self.plain.render_short_date(date, locale))
 
 
 class EmailSubjectMarkup(PlainMarkup):

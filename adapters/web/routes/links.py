@@ -15,6 +15,7 @@ from adapters.common.command_paths import (
     CHOICE_PARAM,
     CREATE_GROUP_PATH,
     OBJECT_CHOICE,
+    OBJECTOR_ANSWER_PATHS,
     RAISE_OBJECTION_PATH,
     SHOW_INVITATION_COMMAND_PATH,
 )
@@ -64,8 +65,6 @@ _QUESTIONS: Final = {
     "meeting rsvp": Text("Will you attend?"),
     "rotation accept": Text("Will you take this turn?"),
 }
-_PATHS_ASKED_BY_PAGE: Final = ("objection resolve", "objection maintain")
-"""The objection's page asks these itself, below what has changed."""
 
 
 @frozen
@@ -229,7 +228,7 @@ async def _render_question(
             return None
         channel = ChannelRef(WEB_PLATFORM, "", target.group_address)
         page_request = replace(request, channel=channel, arguments=target.arguments)
-        if request.path in _PATHS_ASKED_BY_PAGE:
+        if request.path in OBJECTOR_ANSWER_PATHS:
             extra = {}
         return await site.pages.render_page_elsewhere(target.page, page_request, page, **extra)
 
@@ -249,9 +248,9 @@ async def _render_query(
     site: WebSite, http_request: fastapi.Request, link: PersonalLink, request: Request, session: SessionClaims | None
 ) -> fastapi.Response:
     """Run a link's read-only command, and render its entity's page, the inbox or else its reply."""
-    page_request = make_request(
-        link.page, http_request, request.path, request.arguments, RequestSource.PAGE, session=session
-    )
+    # The inbox can span several groups, and a page without a group would count its reader as the public.
+    source = RequestSource.CLICK if request.path == INBOX_PATH else RequestSource.PAGE
+    page_request = make_request(link.page, http_request, request.path, request.arguments, source, session=session)
     response = await site.engine.handle(page_request)
     if link.is_restricted and request.path == INBOX_PATH and isinstance(response, Reply):
         items = site.scope.filter_inbox_to_scope(link.page, response.blocks)

@@ -51,7 +51,7 @@ from commands.polls.views.drafts import make_reader_buttons
 from commands.polls.views.heard import format_silent_groups
 from commands.polls.views.labels import format_proposer
 from commands.polls.views.requests import make_poll_item, make_vote_item
-from commands.polls.views.vote_controls import render_text
+from commands.polls.views.vote_controls import is_shown_in_full, render_text
 from storage.account import delivery_log
 from storage.account.notifications import find_participant_person_id
 from storage.audit import find_actor_number
@@ -208,7 +208,8 @@ def list_draft_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             policy=policies.DRAFT,
             sender=poll.proposer_number,
         )
-        yield replace(item, buttons=(read, comment), detail=render_text(poll))
+        buttons = (read, comment) if is_shown_in_full(poll) else (replace(read, label=Text("Read all")),)
+        yield replace(item, buttons=buttons, detail=render_text(poll))
 
 
 def list_reassigned_inbox_items(ctx: Context) -> Iterable[InboxItem]:

@@ -167,3 +167,20 @@ async def test_only_the_link_for_an_anonymous_objection_marks_it_as_the_readers(
         assert "Tea?" in page.visible_text
         assert not re.search("your objection|objection.(resolve|withdraw)", page.text)
     assert "your objection" in (await site.make_client().get(get_email_link(response))).visible_text
+
+
+async def test_anonymous_objectors_link_shows_a_change_that_is_too_large_for_the_email(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send("/member import " + " | ".join(f"@{name}, government" for name in PEOPLE[1:]))
+    form = await amina.get(f"{await open_emailed_poll(site, 'Tea?', 'method:consent')}?choice=object")
+    await amina.click("Post objection", form, **{"f-text": REASON, "f-attribution": "member"})
+    await ana.send(f'/poll edit P-1 text:"{"Green tea only. " * 100}" confirmed:yes')
+    await site.world.advance(hours=1)
+    await ana.send('/objection respond O-1 "I have rewritten it." changes')
+    await site.world.advance(hours=1)
+    response = next(email for email in site.mail_server.take_emails() if "your objection" in email["Subject"])
+    phone = site.make_client()
+    page = await phone.get(get_email_link(response))
+    assert "Changed since you objected" in page.visible_text
+    await phone.click("Mark as resolved", page)

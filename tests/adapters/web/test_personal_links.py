@@ -494,7 +494,7 @@ async def test_signing_out_ends_only_this_session_and_its_links(site: Site) -> N
     assert [(await site.make_client().get(link)).status for link in links] == [403, 403, 200]
     assert (await laptop.get("/inbox")).status == 200
     assert (
-        "Your vote has been changed to no."
+        "Your vote: No"
         in (await laptop.click("No", await laptop.get("/harmattan/P-1"))).visible_text
     )
     await laptop.click("Sign out everywhere", await laptop.get("/account"))
@@ -586,3 +586,25 @@ async def test_audit_links_in_chat_lead_to_public_verification(site: Site) -> No
         "still in the audit log and has not been altered"
         in (await visitor.get(f"/harmattan/audit?hash={fingerprint}")).visible_text
     )
+
+
+async def test_sign_in_link_opens_the_inbox_of_a_member_of_two_groups(site: Site) -> None:
+    ana = await create_web_group(site)
+    await add_web_member(site)
+    await open_emailed_poll(site, "Tea?")
+    await ana.send("/group create Milk", "#milk")
+    await ana.send(f"/member import {AMINA_EMAIL} send:yes", "#milk")
+    phone = site.make_client()
+    await phone.click("Email me a link", await phone.get("/in"), mail=AMINA_EMAIL)
+    inbox = await phone.get(get_email_link(site.mail_server.take_emails()[-1]))
+    assert "Tea?" in inbox.visible_text
+
+
+async def test_email_of_a_long_draft_links_to_the_whole_text(site: Site) -> None:
+    await create_web_group(site)
+    await add_web_member(site)
+    await site.world.get_actor("ana").send(f'/poll open "Tea?" text:"Why.\n\n{"It is hot. " * 99}The end." draft:yes')
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
+    assert "Read all:" in get_email_text(email)
+    assert "The end." in (await site.make_client().get(get_email_link(email))).visible_text

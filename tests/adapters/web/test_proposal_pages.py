@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from playwright.async_api import expect
 
@@ -117,7 +119,7 @@ async def test_objector_in_a_chat_reads_the_changes_before_resolving(ana: Actor,
     await ben.send("/objection show O-3")
     await edit_text(ana, 14, "fortnight")
     await ben.click("Mark as resolved", expect="refusal")
-    assert "fortnight" in (await ben.click("Read and answer")).text
+    assert re.search(r"Changed since you objected\s.*month.*fortnight", (await ben.click("Read and answer")).text)
     await ben.click("Mark as resolved")
 
 

@@ -67,6 +67,8 @@ def _render_email_item(item: InboxItem, now: datetime) -> tuple[Block, ...]:
     if item.is_informational or item.lead is None:
         summary = StatusLine(None, item.summary, item.tone) if item.summary else None
         body: Part = title, summary, item.note, item.detail
+    elif item.detail and item.summary and not item.lead.args:  # Without a deadline, the lead introduces the text.
+        body = Footnote(item.summary), title, item.note, item.detail
     else:
         tone = Tone.WARNING if item.policy.rank in (Rank.AMENDMENT, Rank.LAST_CALL) else None
         request = StatusLine(None, Text("{text}.", text=item.lead), tone)

@@ -42,6 +42,7 @@ from commands.polls.selectors.forecasts import confirm_opening
 from commands.polls.services.voting import casting
 from commands.polls.views.confirmations import format_vote
 from commands.polls.views.disclosure import summarize_ballot_privacy
+from commands.polls.views.lists import make_poll_list_item
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls import voters
 from storage.polls.polls import Poll
@@ -133,7 +134,11 @@ def resolve_objection(ctx: Context, command: ResolveObjection) -> Reply:
     casting.submit_vote(ctx, CastVote(poll=poll, choice=choice, hash=command.hash))
     vote = Text("Your vote: {choice}.", choice=format_vote(poll, choice))
     privacy = summarize_ballot_privacy(poll, ctx.group)
-    return Reply.from_parts(join_sentences(Text("Objection resolved."), vote, privacy), ButtonRow(undo))
+    summary = join_sentences(Text("Objection resolved."), vote)
+    list_item = None if poll.parent_id else make_poll_list_item(poll)
+    return Reply.from_parts(
+        join_sentences(summary, privacy), ButtonRow(undo), list_item=list_item, summary_line=summary
+    )
 
 
 @router.command(

@@ -301,9 +301,7 @@ def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Pa
     `changes` are those since they raised it. The item offers an answer only where it shows them all.
     """
     name = format_participant(objection.responder)
-    lead = Text("{name} has responded to your objection", name=name)
-    if objection.is_comment:
-        lead = Text("{name} has responded to your comment", name=name)
+    lead = Text("{name} has responded to your comment", name=name)
     news: LazyText = Text("The text will not be changed. Does the response resolve your concern?")
     if changes:
         news = Text("The text has been changed. Does this resolve your concern?")
@@ -317,17 +315,24 @@ def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Pa
     )
     due_at = None if objection.poll.ended_at else item.due_at  # The response itself may have come after the deadline.
     item = replace(item, row_button=None, sender_number=objection.responder_number, due_at=due_at)
-    if objection.is_comment or not changes:
+    if objection.is_comment:
+        return item
+    poll = objection.poll
+    response = Quote(format_text_or_erased_placeholder(objection.response, standalone=True), author=name)
+    deadline = None if poll.is_draft or poll.ended_at else Text("{text}.", text=_format_response_deadline(poll))
+    item = replace(item, lead=Text("Response to your objection"), note=response, detail=to_blocks([deadline]))
+    if not changes:
         return item
     read = make_read_and_answer_button(objection)
     if not versions.fits_in_notification(changes):
         return replace(item, buttons=(read,))
-    return replace(item, row_button=read, detail=render_changes_since_objection(changes))
+    return replace(item, row_button=read, detail=(*render_changes_since_objection(changes), *item.detail))
 
 
 def make_read_and_answer_button(objection: Objection) -> Button:
     """Build the button that shows an author their objection, with what has changed since."""
-    return replace(_make_details_button(objection), label=Text("Read and answer"), style=ButtonStyle.PRIMARY)
+    show = partial(ShowObjection, objection=objection)
+    return button_for(Text("Read and answer"), show, objection.group_id, style=ButtonStyle.PRIMARY)
 
 
 def render_changes_since_objection(changes: Sequence[Passage]) -> tuple[Block, ...]:

@@ -43,7 +43,7 @@ async def test_objector_is_asked_whether_the_response_resolves_it(world: World, 
     assert format_view(world.last_response) == snapshot(name="answer-form")
     assert isinstance(world.last_response, Form)
     await ana.submit_form(world.last_response, text="Chapter 4 has them now.", resolution="changes")
-    answered = await get_pending_item(world, chloe, "has responded")
+    answered = await get_pending_item(world, chloe, "Response to your objection")
     assert format_view(answered) == snapshot(name="objection-answered")
     response = await chloe.send("/objection resolve O-1")
     assert response.text == (
