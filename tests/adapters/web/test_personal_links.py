@@ -493,10 +493,7 @@ async def test_signing_out_ends_only_this_session_and_its_links(site: Site) -> N
     assert (await phone.get("/inbox", Cookie=f"convenor={copied}")).status == 403
     assert [(await site.make_client().get(link)).status for link in links] == [403, 403, 200]
     assert (await laptop.get("/inbox")).status == 200
-    assert (
-        "Your vote: No"
-        in (await laptop.click("No", await laptop.get("/harmattan/P-1"))).visible_text
-    )
+    assert "Your vote: No" in (await laptop.click("No", await laptop.get("/harmattan/P-1"))).visible_text
     await laptop.click("Sign out everywhere", await laptop.get("/account"))
     assert (await site.make_client().get(links[2])).status == 403
 
