@@ -132,15 +132,15 @@ async def test_blank_lines_are_ignored_and_quit_exits(terminal: ConsoleDriver) -
 async def test_new_message_is_printed_in_full_and_edit_shows_only_changes(terminal: ConsoleDriver) -> None:
     await terminal.enter("/group create Tea", "/member join government")
     opened = await terminal.enter('/poll open "Green tea?" closes:"in 2 days"')
-    assert "In #main:\n  P-1  Green tea?\n  Passes with" in opened
+    assert "In #main:\n  P-1  Green tea?\n  Vote by" in opened
     assert "  [18] Yes  [19] No  [20] Abstain" in opened
     voted = await terminal.enter("18")
     assert "You voted Yes." in voted
-    assert "Updated in #main:\n  P-1  Green tea?\n  Turnout: 1 of 1" in voted
+    assert "Updated in #main:\n  P-1  Green tea?\n  Government: 1 of 1" in voted
     assert "Abstain" not in voted, "it stands there already"
     closed = await terminal.enter("/time +2d")
     assert "Updated in #main:\n  P-1  Green tea?\n  ✓ Passed. Yes: 1. No: 0." in closed
-    assert "In #main, in reply to “P-1  Green tea?”:\n  Green tea?\n  ✓ Passed, 1 to 0." in closed
+    assert "In #main, in reply to “P-1  Green tea?”:\n  ✓ Green tea?\n  Passed, 1 to 0." in closed
     assert "The simulated time is now Thursday 3 December 2026, 09:00 UTC" in closed
 
 
@@ -171,7 +171,7 @@ async def test_form_prompts_for_each_field(console: ConsoleDriver) -> None:
         "Options (optional)?",
         "Voting method? usual",
         "Closes? in 1 week",
-        "Votes are shown (optional)?",
+        "Votes are shown? usual",
     ]
     assert "P-2  Black?" in output
     assert "] Milk  [" in output
@@ -288,7 +288,7 @@ async def test_short_id_shortcuts_and_undo(console: ConsoleDriver) -> None:
     assert "You voted Yes" in await console.enter("/vote P-1 yes")
     assert "Green tea?" in await console.enter("/p1")
     await console.enter('/action "Buy tea"', "/A-1 done")
-    assert "Undone: “Buy tea”" in await console.enter("/undo confirmed:yes")
+    assert "Undone. Buy tea" in await console.enter("/undo confirmed:yes")
 
 
 # Piped input
@@ -410,7 +410,7 @@ def test_completion_forms_resize_and_history_work_in_a_pty(pty_console: PtyDrive
     pty_console.send_keys("\r")
     pty_console.wait_for("Closes?")
     pty_console.send_keys("\r")
-    pty_console.wait_for("Votes are shown (optional)?")
+    pty_console.wait_for("Votes are shown?")
     pty_console.send_keys("\r")
     pty_console.wait_for("P-2  Black?")
     pty_console.wait_for("] Sugar")

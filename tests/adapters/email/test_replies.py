@@ -316,7 +316,7 @@ async def test_email_that_the_provider_returns_is_sent_again(mailbox: ReplyMailb
     (request,) = site.mail_server.take_emails()
     await mailbox.send_email(_make_bounce(request, status))
     await mailbox.wait_for_mailbox()
-    await site.world.advance(days=2)
+    await site.world.advance(days=4)  # It is Friday.
     assert [email["Subject"] for email in site.mail_server.take_emails()] == [request["Subject"]]
 
 
