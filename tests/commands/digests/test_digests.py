@@ -299,8 +299,8 @@ async def test_notices_do_not_need_the_reader(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/member role @ben facilitator")
     await ana.send("/member add @zoe")
-    for reader in (ben, world.get_actor("zoe")):
-        assert "1 thing needs you" in (await reader.send("/inbox")).text
+    for reader, notice in ((ben, "Your role in Tea"), (world.get_actor("zoe"), "ana has added you")):
+        assert f"Nothing needs you\n{notice}" in (await reader.send("/inbox")).text
         assert "Needs you" not in (await reader.send("/digest show")).text
 
 

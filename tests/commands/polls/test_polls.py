@@ -33,7 +33,7 @@ async def test_poll_runs_from_opening_to_result(world: World) -> None:
     assert "Adopt the draft?" not in page.text, "the pinned card looks ahead"
     assert card.is_edited
     assert "Passed. It needed a majority.\nYes: 2\nNo: 1" in card.text
-    assert reply.text == "✓ Adopt the draft?\nPassed, 2 to 1."
+    assert reply.text == "✓ Adopt the draft?\nPassed, 2 to 1. All 3 stakeholder groups voted."
     assert reply.parent_message_first_line.endswith("Adopt the draft?")
     assert await list_audit_kinds(world, "P-1") == ["poll.opened", *["ballot.cast"] * 4, "poll.closed"]
     assert "The audit log is intact (all 13 entries checked)" in (await ana.send("/audit verify")).text

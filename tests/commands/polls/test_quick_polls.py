@@ -13,13 +13,13 @@ LUNCH = '/poll "Lunch?" Noodles, Tapas'
 async def test_confirmation_says_which_kind_it_is(world: World) -> None:
     ana, *_ = await create_group(world)
     for settings, kind in {
-        "": "quick poll",
-        "method:ranked": "quick poll",
-        "binding:yes": "proposal",
-        "threshold:2/3": "proposal",
-        "quorum:3": "proposal",
+        "": "Poll",
+        "method:ranked": "Poll",
+        "binding:yes": "Binding poll",
+        "threshold:2/3": "Binding poll",
+        "quorum:3": "Binding poll",
     }.items():
-        assert f"This is a {kind}." in (await ana.send(f'/poll "Lunch {settings}?" Noodles, Tapas {settings}')).text
+        assert f"{kind} posted" in (await ana.send(f'/poll "Lunch {settings}?" Noodles, Tapas {settings}')).text
 
 
 async def test_balanced_rules_allow_options_only_in_a_quick_poll(world: World) -> None:

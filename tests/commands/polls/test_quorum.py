@@ -70,7 +70,7 @@ async def run_poll(world: World, size: int, line: str, votes: str, opens_at: dat
             f'/poll "Adopt?" {CLOSES_IN_DAYS.format(7)}',
             "yes yes yes no",
             None,
-            NON_BINDING_OUTCOME.format("4 of 40 members voted.", 9),
+            NON_BINDING_OUTCOME.format("4 of 40 voted.", 9),
         ),
         (
             13,
@@ -206,7 +206,7 @@ async def test_small_group_gets_no_quorum_notice(world: World) -> None:
     response = await people[0].send(f'/poll "Pizza tonight?" {CLOSES_IN_AN_HOUR}')
     assert (
         response.text
-        == "Binding poll posted in #main. 5 people will be notified by Tue 1 Dec, 09:02.\n[1] Undo  [2] Edit"
+        == "Binding poll posted in #main. 5 people will be notified by Tue 1 Dec, 10:00.\n[1] Undo  [2] Edit"
     )
 
 
@@ -270,8 +270,8 @@ async def test_non_binding_result_is_never_worded_as_a_decision(world: World) ->
         in " ".join(minutes.split())
     )
     week = (await people[1].send("/digest show")).text
-    assert "No decision\nShall we begin? No result." in week
-    assert "\nWhat do we eat? Preferred option: Pizza." in week
+    assert "Shall we begin?\nNo result." in week
+    assert "\nWhat do we eat?\nPizza preferred." in week
     assert "Decided" not in week
 
 

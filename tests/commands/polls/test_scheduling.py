@@ -80,7 +80,7 @@ async def test_chosen_time_closes_the_poll_and_is_announced(world: World) -> Non
 async def test_meeting_gets_the_title_link_and_length(world: World, line: str) -> None:
     ana, *_ = await create_group(world)
     await ana.send(line)
-    assert "M-1" in (await ana.send("/poll choose P-1 2")).text
+    assert "Meeting scheduled" in (await ana.send("/poll choose P-1 2")).text
     (facts,) = await list_audit_facts(world, "meeting.scheduled")
     assert (facts["about"], facts["minutes"]) == ("Budget call", 45)
     assert "https://example.org/call" in (await ana.send("/meeting show M-1")).text

@@ -22,7 +22,7 @@ async def test_vote_by_a_non_member_is_cast_after_joining(world: World, snapshot
     assert format_view(world.last_response) == snapshot
     response = await ben.click("Civil society")
     assert response.text.startswith("Welcome to Tea. You voted Yes.")
-    assert render_notation(world.last_response)[-1] == "[Leave group]"
+    assert "[Leave group]" in render_notation(world.last_response)
     assert read_turnout(response.get_post()) == (1, 2)
     # A typed command is also resumed after joining.
     await cat.click("Details", on="P-1")

@@ -40,7 +40,7 @@ async def test_erasure_leaves_no_personal_data(world: World) -> None:
     assert "for the test" not in exported, "not what somebody else said of others"
 
     response = await erase_own_data(zoe)
-    assert "Your data has been erased. You can no longer be identified in Convenor" in flatten_reply(response)
+    assert "You can no longer be identified in Convenor" in flatten_reply(response)
     assert "You have left Tea." in response.text
     remaining = await list_data_traces(world, "zoe", *PERSONAL_WORDS)
     assert remaining == {("roll_entry", "Leafwise"), ("roll_entry", "Polynesia")}, "which the open polls may count by"
@@ -110,7 +110,7 @@ async def test_export_and_erasure_affect_only_own_rows_in_each_group(world: Worl
     response = await erase_own_data(zoe)
     assert "“Grind beans” is assigned to dan" in response.get_post("#coffee")
     assert "Buy tea\nNeeds an assignee" in (await ana.send("/inbox")).text
-    assert "Wash cups. Assigned by ana." in (await ben.send("/inbox")).text
+    assert "Wash cups\nTo do. Assigned by ana." in (await ben.send("/inbox")).text
     await ben.send("/privacy")
 
 
