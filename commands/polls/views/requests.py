@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, Footnote, Part, Quote, to_blocks
 from bot.framework.inbox import InboxItem, NotificationPolicy, make_version
-from bot.i18n import Bold, LazyText, ShortDateTime, ShortDay, Text, verbatim_text
+from bot.i18n import Bold, LazyText, Quoted, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import format_name_or_placeholder, join_lines, join_sentences
 from commands.polls.domain.details import CallToVote
@@ -92,7 +92,7 @@ def render_ballot(request: CallToVote, items: Iterable[Poll], own_vote: Iterable
         versions.format_difference(_list_passages(request)),
         _render_remarks(request),
         render_text(poll, is_full=True),
-        [_render_item(item) for item in items if item.state != PollStatus.CANCELLED],
+        [_format_item(item) for item in items if item.state != PollStatus.CANCELLED],
         own_vote,
         ButtonRow([versions.make_keep_button(poll) if can_keep else None]),
         render_vote_controls(poll),
@@ -101,11 +101,10 @@ def render_ballot(request: CallToVote, items: Iterable[Poll], own_vote: Iterable
     return to_blocks(parts)
 
 
-def _render_item(item: Poll) -> Part:
-    return [
-        Bold(Text("{number} {title}", number=item.item_number, title=item.question)),
-        render_text(item, is_full=True),
-    ]
+def _format_item(item: Poll) -> LazyText:
+    """Format an item as one paragraph, because a Slack message holds only 50 blocks."""
+    title = Bold(Text("{number} {title}", number=item.item_number, title=item.question))
+    return join_lines(title, *map(Quoted, filter(None, (item.text, item.link))))
 
 
 def _list_passages(request: CallToVote) -> Sequence[Passage]:
