@@ -77,13 +77,11 @@ async def cast_secret_votes(world: World) -> list[Actor]:
 async def test_no_row_links_a_voter_to_a_choice_while_the_poll_is_open(world: World) -> None:
     await cast_secret_votes(world)
     cells = await dump_database(world)
-    option_columns = {("poll", "options"), ("audit_entry", "body"), ("handled_request", "reply")}
+    option_columns = {("poll", "options"), ("audit_entry", "body")}
     for option in ("zanzibar", "quito"):
         assert list_columns_containing(cells, option) == option_columns, (
             "only the poll and its opening name the options"
         )
-    (posted,) = [row for row in list_table_rows(cells, "handled_request") if "quito" in row["reply"].casefold()]
-    assert "poll posted" in posted["reply"], "it confirms the question"
     (opened,) = [row for row in list_table_rows(cells, "audit_entry") if "quito" in row["body"].casefold()]
     assert opened["kind"] == "poll.opened"
     for stored in ("#11", "#12"):

@@ -209,7 +209,7 @@ async def test_amendment_in_the_last_call_leaves_as_long_to_confirm(
     await ana.send(f'/poll "Adopt?" closes:"in 1 day" {settings}')
     await vote(tea, "P-1")
     await tea.world.advance(days=3)
-    assert "until Wed 9 Dec" in (await ana.send(f'/poll edit {edited} text:"With annex"', expect="refusal")).text
+    assert "to Wed 9 Dec" in (await ana.send(f'/poll edit {edited} text:"With annex"', expect="refusal")).text
     await ana.click("Publish")
     await ana.send(f"/vote {edited} yes")
     details = await show(tea, edited)
@@ -223,7 +223,7 @@ async def test_amendment_in_the_last_call_leaves_as_long_to_confirm(
     assert "2 earlier votes were not confirmed" in result
     assert "did not vote" not in result
     page = await fetch_page_as(ana, f"/tea/{edited}")
-    assert (page.count("Not confirmed"), page.count("Did not vote")) == (4, 2), "each row has its badge twice"
+    assert (page.count("Not confirmed"), page.count("Did not vote")) == (2, 1)
     await assert_verified(tea.world)
 
 

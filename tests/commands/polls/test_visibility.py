@@ -84,12 +84,12 @@ async def test_inbox_lists_polls_awaiting_a_vote_by_closing_time(world: World) -
     await ana.send('/poll open "Sooner?" closes:"in 2 days"')
     inbox = (await ben.send("/inbox")).text
     assert inbox.index("Sooner?") < inbox.index("Later?")
-    assert "Coffee: Beans? Closes" in inbox
+    assert "Coffee: Beans?\nVote by" in inbox
     for number in (1, 2):
         await ben.send(f"/poll vote P-{number} yes")
     assert "Later?" not in (await ben.send("/inbox")).text
     await ana.send('/poll edit P-1 question:"Later still?" confirmed:yes')
-    assert "Later still? The text has changed." in (await ben.send("/inbox")).text
+    assert "Later still?\nConfirm your vote" in (await ben.send("/inbox")).text
 
 
 async def test_proposer_is_offered_to_close_when_everyone_has_voted(world: World) -> None:

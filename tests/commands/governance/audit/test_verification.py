@@ -444,7 +444,7 @@ async def test_page_names_the_differences_to_members_only(site: Site) -> None:
         site.world, "ana: /group create Oolong\nben: /join government\nana: /group settings public:yes\n+3d"
     )
     member = await sign_in_as(site, "ana")
-    assert "results, roles and offices match it." in (await member.get("/oolong/audit")).visible_text
+    assert "results, roles and offices match the log" in (await member.get("/oolong/audit")).visible_text
     tamper_with_database(
         site.world.url,
         "UPDATE membership SET role = 'coordinator' WHERE id = 2",

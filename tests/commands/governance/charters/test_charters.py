@@ -198,7 +198,7 @@ async def test_non_binding_poll_can_use_another_method(world: World) -> None:
     ana, *_ = await create_group(world)
     await adopt_charter(ana, "sociocratic-consent")
     opened = await ana.send('/poll open "Where do we meet?" options:"Geneva | Nairobi"')
-    assert "The result is non-binding" in opened.get_post()
+    assert "Quick poll by ana" in opened.get_post()
     opened = await ana.send('/poll open "Adopt the agreement?"')
     assert "and no one objects." in opened.get_post()
 

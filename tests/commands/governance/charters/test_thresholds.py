@@ -42,7 +42,7 @@ async def test_balanced_charter_needs_a_majority_in_each_voting_stakeholder_grou
 async def test_custom_options_cannot_bypass_the_charters_rule(world: World, charter: str) -> None:
     actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter=charter))
     choice = '/poll open "What now?" options:"Adopt | Reject"'
-    assert "The result is non-binding" in (await actors["ana"].send(choice)).get_post()
+    assert "Quick poll by ana" in (await actors["ana"].send(choice)).get_post()
     assert (await actors["ana"].send(f"{choice} binding:yes", expect="refusal")).error_code is ErrorCode.MALFORMED
 
 

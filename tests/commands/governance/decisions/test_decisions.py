@@ -222,7 +222,7 @@ async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
     )
     response = await dan.send('/decision challenge D-1 "Page 4 names no money"')
     assert response.text == (
-        "Challenge submitted. Response due by Tue 5 Jan 2027, 09:00. ana will be notified by Tue 1 Dec, 09:02."
+        "Challenge submitted. Response due by Tue 5 Jan 2027, 09:00. ana will be notified by Tue 29 Dec, 09:02."
     )
     assert (
         "ana is responsible for responding to this challenge."

@@ -91,7 +91,7 @@ async def test_mediator_is_neither_party(world: World) -> None:
 
     # A declined item would return to the challenger, so it is cancelled.
     await world.advance(days=2)
-    assert "Cancelled:" in (await eve.send("/action decline A-1")).text
+    assert "was cancelled" in (await eve.send("/action decline A-1")).text
     assert "Find a budget" in (await dan.send_dm("/inbox")).text
     assert await get_appeal_deadline(world) == deadline + timedelta(days=2)
 

@@ -136,7 +136,9 @@ async def test_items_of_a_superseded_decision_cannot_be_challenged(world: World)
         replaced.get_poll_outcome()
         == f"Superseded by D-2. Previous outcome: 3 of 3 items passed. {SILENCE} Its only member was notified."
     )
-    assert replaced.get_post() == f"Adopt the report\n{replaced.get_poll_outcome()}"
+    assert (
+        replaced.get_post() == f"Adopt the report\nSuperseded by D-2. Previous outcome: 3 of 3 items passed. {SILENCE}"
+    )
     for line in ('appeal D-1.2 "Ask others"', 'challenge D-1.1 "Wrong"', "accept D-1.2"):
         assert (
             await read_reply(dan, f"/decision {line}", expect="refusal") == "This decision has been superseded by D-2."
@@ -144,7 +146,7 @@ async def test_items_of_a_superseded_decision_cannot_be_challenged(world: World)
     assert "Superseded by D-2. Previous outcome: Consensus." in (part := await read_reply(ben, "/decision show D-1.2"))
     assert "Challenge from dan: Wrong" in part, "nothing is lost"
     assert "D-1.2" not in await read_reply(ben, "/decision list")
-    assert "Adopt the report. Superseded by D-2." in await read_reply(ben, "/digest show")
+    assert "Adopt the report Superseded by D-2." in await read_reply(ben, "/digest show")
 
 
 async def test_outcome_stays_set_aside_until_it_is_determined_again(world: World) -> None:
