@@ -29,7 +29,7 @@ async def test_guard_and_precondition_run_before_the_handler(world: World) -> No
     await ana.send('/poll open "Shall we meet?"')
 
     await ben.send("/action cancel A-1", expect="refusal")
-    assert "still open" in (await ana.send("/group close confirmed:yes", expect="refusal")).text
+    assert "cannot be closed yet" in (await ana.send("/group close confirmed:yes", expect="refusal")).text
 
 
 def test_guard_for_an_unknown_parameter_is_rejected() -> None:

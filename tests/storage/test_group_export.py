@@ -86,6 +86,7 @@ def test_every_job_can_be_traced_to_a_group() -> None:
     }
     assert untraced == {
         "schedule_notification_planning_for_batch",  # The export filters its list of people.
+        "hold_notifications",  # Its subject begins with a poll's key.
         # These stay behind with the webhooks, the links between groups and the server's own work.
         *("announce_mandate_end", "check_webhook_delivery", "enqueue_decision_events"),
         *("record_refused_message", "warn_idle_people_and_count_down_erasures"),

@@ -22,6 +22,6 @@ BREAK_TIE_JOB: Final = JobType[Poll]("poll break_tie", "poll")
 MARK_FINISHED_VOTERS_JOB: Final = JobType[Poll]("poll check_voters", "poll")
 PLAN_REMINDERS_JOB: Final = JobType[Poll]("poll plan_reminders", "poll")
 HOLD_NOTIFICATIONS_JOB: Final = JobType[str]("poll hold_notifications", None, format_subject=str)
-"""Its subject is a JSON array of a binding poll's key and a list of person ids."""
+"""Its subject is a binding poll's key, by which a group's export finds it, a space and a JSON array of person ids."""
 NOTIFY_OF_LATE_CARD_JOB: Final = JobType[Poll]("poll report_late_card", "poll")
 FINALIZE_CANCELLATION_JOB: Final = JobType[Poll]("poll finalize_cancellation", "poll")

@@ -64,7 +64,8 @@ def notify_voters(tx: UnitOfWork, poll: Poll, person_ids: Iterable[PersonId], no
     ids = sorted(set(person_ids).difference(proposer_ids))
     size = delivery_log.NOTIFICATION_PLANNING_BATCH_SIZE
     for start in range(0, len(ids), size):
-        HOLD_NOTIFICATIONS_JOB.schedule(tx, json.dumps([poll.key, ids[start : start + size]]), now, QueuePriority.LOW)
+        subject = f"{poll.key} {json.dumps(ids[start : start + size])}"
+        HOLD_NOTIFICATIONS_JOB.schedule(tx, subject, now, QueuePriority.LOW)
 
 
 def refresh_poll_card(tx: UnitOfWork, poll: Poll) -> None:

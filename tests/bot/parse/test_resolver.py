@@ -155,7 +155,7 @@ def test_all_errors_in_a_line_are_reported_together() -> None:
     errors = map_errors(f'/tea brew 9 "{title}" spons:"2" sort:pink milk:perhaps sides:a,b,c,d spoons:3')
     assert set(errors) == {"strength", "title", "sort", "milk", "sides", "spoons", ""}
     assert "from 1 to 5" in errors["strength"]
-    assert "41" in errors["title"]
+    assert "by 1 character" in errors["title"]
     assert "40" in errors["title"]
     assert "yes" in errors["milk"]
     assert "4 items" in errors["sides"]
@@ -221,7 +221,7 @@ def test_overlong_line_is_rejected_before_parsing() -> None:
     with pytest.raises(CommandError) as raised:
         parse_line("/tea cup " + "x" * 300_000)
     assert raised.value.code is ErrorCode.MALFORMED
-    assert "100000" in map_errors("/tea cup " + "x" * 100_000)["note"].replace(",", "")
+    assert "99700" in map_errors("/tea cup " + "x" * 100_000)["note"].replace(",", "")
 
 
 # Finding the command

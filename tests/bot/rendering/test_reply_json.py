@@ -48,6 +48,7 @@ from bot.i18n import (
     ShortDateTime,
     ShortDay,
     StakeholderName,
+    Symbol,
     Text,
     TextArg,
     TextList,
@@ -75,6 +76,7 @@ PLAIN_ARGS: st.SearchStrategy[TextArg] = st.one_of(
     st.builds(AccountRef, TEXT, TEXT, TEXT),
     st.builds(ChannelRef, TEXT, TEXT, TEXT, TEXT),
     TEXT.map(Code),
+    st.builds(Symbol, TEXT, TEXT),
 )
 
 
@@ -206,6 +208,7 @@ def test_strategies_cover_every_block_and_argument_type() -> None:
         StakeholderName,
         Quoted,
         Badge,
+        Symbol,
     )
     assert set(args) == set(get_args(TextArg))
 
