@@ -35,6 +35,21 @@ def _make_field_getter(cls: type) -> Callable[[Any], Iterable[Any]]:
     return lambda value: [getattr(value, name) for name in names]
 
 
+def _decode_list_item(
+    short_id: str,
+    title: LazyText,
+    text: LazyText,
+    created_at: datetime,
+    buttons: tuple[blocks.Button, ...] = (),
+    group_slug: str = "",
+    title_link_button: blocks.Button | None = None,
+    aside: object = None,
+    aside_tone: object = None,
+) -> blocks.ListItem:
+    """Build a list item without the last two fields, which only 0.1.0 wrote."""
+    return blocks.ListItem(short_id, title, text, created_at, buttons, group_slug, title_link_button)
+
+
 _TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "p": blocks.Paragraph,
     "h": blocks.Heading,
@@ -100,11 +115,11 @@ _DECODERS: Final[Mapping[type, Callable[..., Any]]] = {
     blocks.Quote: lambda text, author=None, is_copyable=False, is_markdown=False: blocks.Quote(
         text, author, is_copyable=is_copyable, is_markdown=is_markdown
     ),
-    blocks.ButtonRow: lambda buttons, overflow=(), is_beside=False: blocks.ButtonRow(
-        buttons, overflow, is_beside_text=is_beside
+    blocks.ButtonRow: lambda buttons, overflow_buttons=(), is_beside_text=False: blocks.ButtonRow(
+        buttons, overflow_buttons, is_beside_text=is_beside_text
     ),
     blocks.Table: lambda header, rows, stacks=False: blocks.Table(header, rows, stacks_on_narrow_screens=stacks),
-    blocks.ListItem: lambda *fields: blocks.ListItem(*fields[:7]),  # 0.1.0 wrote two more, for emails.
+    blocks.ListItem: _decode_list_item,
     datetime: datetime.fromisoformat,
 }
 _ENCODERS_BY_TYPE: Final = {

@@ -50,6 +50,7 @@ from tests.support.web.site import SECRET, open_site
 
 CONVERTED_FORMATS: tuple[str, ...] = (
     "column roll_entry.platform_role_ids",  # Dropped by add_approval_of_stakeholder_moves.
+    "token flash.group_slug",  # It lasts ten minutes, and is read as an unknown audit kind, which a toast ignores.
 )
 """The beginnings of the lines in `formats.txt` whose stored values a migration converts. Name it in a comment."""
 READ_ONLY_LINES = [

@@ -86,7 +86,7 @@ async def test_meeting_reminder_has_link_and_calendar_attachment(site: Site) -> 
     assert event.decoded("DTSTART") == datetime(2026, 12, 8, 14, tzinfo=UTC)
     assert (file.get_param("method"), calendar["METHOD"], file.get_content_charset()) == ("PUBLISH", "PUBLISH", "utf-8")
     assert event["ORGANIZER"] == f"mailto:{email['From'].addresses[0].addr_spec}"
-    assert event["URL"].endswith("/harmattan/M-1")
+    assert str(event["URL"]).endswith("/harmattan/M-1")
 
 
 async def test_each_event_has_its_own_attachment(site: Site) -> None:
