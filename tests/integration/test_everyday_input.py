@@ -27,7 +27,7 @@ from tests.support.scenarios.new_groups import read_memberships
 async def test_datetime_needs_no_quotes(world: World, line: str, closes: str) -> None:
     (ana,) = await create_group(world, name="Tea WG", members={"ana": GOVERNMENT})
     opened = await ana.send(line)
-    assert closes in opened.text
+    assert closes in opened.get_post()
     assert opened.get_post().startswith("P-1  Tea?\n")
 
 

@@ -435,7 +435,7 @@ async def test_settings_page_switches_a_module(web_coordinator: WebClient) -> No
     paths = ("", "ask/call", "ask/group.settings", "ask/action.add")
     assert list_mentions({path: (await client.get(f"/harmattan/{path}")).visible_text for path in paths}) == []
     page = await client.click("Meetings", await client.get("/harmattan/settings/modules"))
-    assert "is now switched on" in page.visible_text
+    assert "Modules changed" in page.toast
     assert 'href="/harmattan/meetings"' in page.html_without_icons
     assert "ask/meeting.schedule" in (await client.get("/harmattan")).html_without_icons
 

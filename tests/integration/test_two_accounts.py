@@ -84,7 +84,7 @@ async def test_user_group_with_linked_accounts_adds_each_person_once(world: Worl
     await add_linked_account(world, "dan", "dan2")
     group = make_civil_user_group("ben", "ben2", "dan", "dan2")
     reply = " ".join((await ana.send_with_user_groups("/member add @civil civil society", group)).text.split())
-    assert reply == "Added: dan (civil society) Already members: ben"
+    assert reply == "Added: dan (civil society) · Already members: ben"
     assert "private sector" in (await ben.send_dm("/member show")).text
     assert "civil society" in (await world.get_actor("dan2").send_dm("/member show")).text
 
@@ -103,5 +103,5 @@ async def test_concurrent_votes_from_linked_accounts_leave_one_ballot(world: Wor
     await ana.send('/poll open "Secret?" votes:secret')
     for poll in ("P-1", "P-2"):
         replies = await asyncio.gather(send(f"/vote {poll} yes"), send(f"/vote {poll} no", account=on_discord))
-        assert all(" no" in reply or " yes" in reply for reply in replies), replies
+        assert all(" No." in reply or " Yes." in reply for reply in replies), replies
         assert await count_stored_ballots(world, poll) == 1

@@ -43,10 +43,10 @@ async def test_everyday_commands_are_understood_in_each_language(world: World, l
     await ana.send("/join government")
     await ben.send("/join private sector")
     assert "Your stakeholder group is civil society" in (await chloe.send(f"/join {society}")).text
-    assert "Fri 4 Dec, 17:00" in (await ana.send(poll)).text
-    for actor, text, expected in ((ana, yes, "yes"), (ben, no, "no"), (chloe, abstain, "abstain")):
+    assert "Fri 4 Dec, 17:00" in (await ana.send(poll)).get_post()
+    for actor, text, expected in ((ana, yes, "Yes"), (ben, no, "No"), (chloe, abstain, "Abstain")):
         assert f"You voted {expected}" in (await actor.send(f"/vote P-1 {text}")).text
-    assert "ben and due Mon 7 Dec" in (await ana.send(action)).text
+    assert "is due Mon 7 Dec. ben will" in (await ana.send(action)).text
     assert "Reminder set for Wed 2 Dec, 09:00" in (await ana.send(remind)).text
     assert "away from Thu 10 Dec until Sun 20 Dec" in (await ben.send(away)).text
 
@@ -63,7 +63,9 @@ async def test_spanish_group_is_understood_from_its_first_command(world: World) 
         ("el martes 15 de diciembre a las 10 de la mañana", "mar, 15 dic, 10:00"),
     ):
         assert expected in (await ana.send(f'/remind {text} "Acta"')).text
-    assert "todo el grupo, cada lunes" in (await ana.send('/remind "Acta" todos los lunes a:grupo')).text
+    reminder = await ana.send('/remind "Acta" todos los lunes a:grupo')
+    assert "Recordatorio de grupo" in reminder.text
+    assert "cada lunes" in reminder.text
     await ana.send(
         '/remind viernes 5 "Acta"', expect="refusal"
     )  # The 5th is a Saturday, and "5" must not be read as an hour on Friday.
@@ -82,7 +84,7 @@ async def test_arabic_punctuation_parameters_and_weekends_are_understood(world: 
     await ana.send("/join government")
     await ben.send("/join civil society")
     for line, expected in (
-        ('/poll "أين نجتمع؟" "فندق النيل، القاهرة"، "الرباط"', "فندق النيل، القاهرة\u2069 and \u2068الرباط"),
+        ('/poll "أين نجتمع؟" "فندق النيل، القاهرة"، "الرباط"', "فندق النيل، القاهرة\u2069  [2] \u2068الرباط"),
         ('/meet "الخميس 14:00، الأحد 10:00"', "Thu 3 Dec, 14:00\nSun 6 Dec, 10:00"),
         ("/meet الخميس 16:00 المدة:ساعة", "Thu 3 Dec, 16:00"),
         ("/away منذ:الأحد حتى:الخميس", "You are away from Sun 6 Dec until Thu 10 Dec."),

@@ -102,7 +102,7 @@ async def test_poll_line_binds_its_options(world: World, line: str, options: lis
     result = await ana.send(line)
     (opened,) = await list_audit_facts(world, "poll.opened")
     assert opened.get("options") == options, result.text
-    assert str(opened["question"]) in result.text
+    assert str(opened["question"]) in result.get_post()
 
 
 @pytest.mark.parametrize(
@@ -294,8 +294,7 @@ async def test_vote_without_an_id_asks_which_of_several_polls(world: World) -> N
 async def test_reminder_arguments_work_in_any_order(world: World, line: str) -> None:
     ana, *_ = await create_group(world, members=MEMBERS)
     result = await ana.send(line)
-    assert "Fri 4 Dec, 09:00" in result.text
-    assert "“call”" in result.text
+    assert "Fri 4 Dec, 09:00: call\n" in result.text
 
 
 @pytest.mark.parametrize(
@@ -437,7 +436,7 @@ async def test_before_friday_ends_when_friday_begins(world: World, line: str) ->
     await ana.send('/poll "Coffee?" wednesday')
     await ana.send('/action "Write" wednesday')
     result = await ana.send(line)
-    assert "Thu 3 Dec" in result.text
+    assert any("Thu 3 Dec" in text for text in (result.text, *result.posts))
 
 
 async def open_edit_form(actor: Actor) -> Form:

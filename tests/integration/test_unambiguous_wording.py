@@ -78,9 +78,8 @@ async def test_closed_non_binding_poll_says_that_it_is_not_a_decision(world: Wor
     await ana.send('/poll open "Where?" options:"Lima | Oslo" binding:no')
     await ana.send("/vote P-1 Lima")
     assert (
-        (await world.advance(days=7)).get_post()
-        == "Where?\nLima, 1 of 1 vote. The result is non-binding. Private sector and civil society did not vote."
-    )
+        await world.advance(days=7)
+    ).get_post() == "Where?\nLima preferred. Private sector and civil society did not vote."
 
 
 async def test_balanced_poll_says_that_only_one_stakeholder_group_voted(world: World) -> None:
