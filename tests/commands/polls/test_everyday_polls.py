@@ -44,7 +44,7 @@ async def test_other_polls_keep_their_safeguards(world: World, settings: str) ->
     await ana.send("/poll close P-1", expect="refusal")
     await ana.send("/poll remove P-1 Pizza", expect="refusal")
     await ana.send("/poll add P-1 Soup", expect="success" if "never" in settings else "refusal")
-    assert "Tapas: 1" in get_card(world)
+    assert "1 of 3" in get_card(world)
 
 
 async def test_invalid_settings_are_explained(world: World) -> None:

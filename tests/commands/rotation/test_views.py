@@ -118,14 +118,13 @@ async def test_new_facilitator_is_told_once_what_needs_them(world: World) -> Non
     await world.get_actor(third).send('/object P-1 "Prices are missing."')
     await world.advance(days=7, hours=20)
     lines = render_notation(world.get_message("You take over", f"dm:{second}"))
-    assert lines[:5] == [
+    assert lines[:3] == [
         "**You facilitate until Mon 21 Dec**",
         f"You take over from {first}.",
-        "Adopt?",
-        "1 objection needs a response.",
-        "Fund it?",
+        "**Adopt?**",
     ]
-    assert lines[5].startswith("No votes yet from government")
-    assert lines[7].startswith(f"-# Next facilitator: {third} (")
+    assert lines[4].endswith("1 objection is open.")
+    assert "**Fund it?**" not in lines, "a poll without votes raises no alarm"
+    assert lines[-1].startswith(f"-# Next facilitator: {third} (")
     await world.get_actor(third).send("/objection withdraw O-1")
     assert "You take over" not in "".join((await world.advance(days=2)).list_dms(second))

@@ -107,7 +107,7 @@ def describe_recent_deliveries(ctx: Context) -> list[LazyText]:
 def _get_title(ctx: Context, entry: Notification) -> str | None:
     """Return the title of what an entry is about, or only its short id if the caller can no longer see it."""
     if entry.group_id and entry.short_id:
-        member = memberships.find_latest_for_person(ctx.tx, entry.group_id, entry.person_id)
+        member = memberships.find_latest_for_person(ctx.tx, entry.group_id, ctx.person_id)
         entity_type = ctx.registry.entity_types_by_id_prefix.get(entry.short_id[0].casefold())
         if entity_type and member and member.is_active:
             lookup = ctx.registry.entities[entity_type[0]]

@@ -30,7 +30,6 @@ async def test_partly_implemented_is_derived_and_cannot_be_set(world: World) -> 
     for status in ("partly implemented", "partly-implemented", "partly-implemented = 1"):
         await read_refusal(ana, f'/decision status D-1 state:"{status}"')
     await ana.send('/decision status D-1 "implemented = 1 | discontinued = others"')
-    assert "Partly implemented" in await read_reply(ana, "/decision list")
     assert "1 partly implemented" in await read_reply(ana, '/report "this quarter"')
     assert "Partly implemented: 1 implemented, 4 discontinued." in await read_reply(ana, "/decision list")
     await ana.send('/decision status D-1 "implemented = 2 to 5"')

@@ -62,6 +62,7 @@ async def test_facilitator_can_accept_only_the_amendment_they_have_read(world: W
     assert (await list_audit_facts(world, "poll.edited"))[0]["objection"] == "O-1"
     assert "Adopt the report" in (await ben.send("/inbox")).text, "his vote was for other words"
     assert "The amendment has been accepted and applied to the text." in (await cleo.send("/inbox")).text
+    await cleo.click("Read and answer")
     await cleo.click("Mark as resolved")
     assert "Please edit" not in (await ana.send("/inbox")).text
     await ben.send('/object P-1.1 "Vague" resolve:"Aims"')
@@ -81,6 +82,7 @@ async def test_amendment_vote_extends_the_poll_and_applies_the_text_voters_saw(w
     await world.advance(days=7, minutes=1)
     assert await get_item_text(world, "2") == ("Fees", "Transfers are free.")
     assert "Members voted in P-2 to adopt a different amendment" in (await dan.send("/inbox")).text
+    await dan.click("Read and answer")
     await dan.click("Keep open")
     await dan.click("Request mediation", expect="prompt")
     assert isinstance(form := world.last_response, Form)

@@ -229,7 +229,7 @@ async def test_responding_resolving_and_overruling_check_permissions(world: Worl
     response = await cleo.send('/object P-1 "But the islands"', expect="refusal")
     assert response.text == "ben has overruled your objection. You can still add a comment.\n[1] Add a comment"
     response = await cleo.send('/vote P-1 object "But the islands"')
-    assert response.text == "ben has overruled your objection, so it does not block the proposal.\n[1] Withdraw\n"
+    assert response.text == "ben has overruled your objection, so it does not block the proposal.\n[1] Withdraw\nAdopt?"
 
 
 "Members see your vote after the poll closes. Objections show at once.\nAdopt?"
