@@ -73,7 +73,7 @@ async def test_voters_add_a_limited_number_of_options(world: World) -> None:
     await ben.send("/poll remove P-1 Tapas", expect="refusal")
     await ana.submit_form(await ana.open_form("/poll remove option P-1"), option="#6")
     assert "Spam" not in get_card(world)
-    assert "1 of 3" in get_card(world)
+    assert "Tapas: 1" in get_card(world)
     assert "at most 3" in (await ben.send("/poll add P-1 Rice", expect="refusal")).text
     assert "was removed" in (await chi.send("/poll add P-1 spam", expect="refusal")).text
     await world.get_actor("zoe").send("/poll add P-1 Rice", expect="any")
