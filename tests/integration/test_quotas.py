@@ -56,26 +56,26 @@ async def test_open_polls_per_member_are_limited(world: World) -> None:
         in await open_polls(hal, 2, expect="refusal")
     )
     await ben.send("/poll cancel P-1 confirmed:yes")
-    assert "Posted" in (await ben.send('/poll "And this?"')).text
-    assert "Posted" in await open_polls(ana, 30), "who coordinates is free"
+    assert "poll posted" in (await ben.send('/poll "And this?"')).text
+    assert "poll posted" in await open_polls(ana, 30), "who coordinates is free"
 
 
 async def test_polls_per_day_are_limited(world: World) -> None:
     _, ben, *_ = await create_group(world)
     hal = await admit_newcomer(world)
     for number in range(5):
-        assert "Posted" in await open_polls(ben, 1)
+        assert "poll posted" in await open_polls(ben, 1)
         await ben.send(f"/poll cancel P-{number + 1} confirmed:yes")
     assert "You have reached the daily limit of 5 polls. Try again tomorrow." in await open_polls(
         ben, 1, expect="refusal"
     )
-    assert "Posted" in await open_polls(hal, 1)
+    assert "poll posted" in await open_polls(hal, 1)
     await hal.send("/poll cancel P-6 confirmed:yes")
     assert "You have reached the daily limit of 1 poll. Try again tomorrow." in await open_polls(
         hal, 1, expect="refusal"
     )
     await world.advance(days=1)
-    assert "Posted" in await open_polls(ben, 1)
+    assert "poll posted" in await open_polls(ben, 1)
 
 
 async def test_exceeded_poll_quota_is_reported_before_the_form_opens(world: World) -> None:

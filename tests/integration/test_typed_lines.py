@@ -331,7 +331,7 @@ async def test_an_inexact_line_is_confirmed_with_one_button_where_there_are_no_f
 async def test_an_incomplete_line_cannot_be_confirmed(world: World) -> None:
     ana, *_ = await create_group(world, members=MEMBERS)
     prompt = await ana.send("/remind call the printer", expect="prompt")
-    assert prompt.text.endswith('/reminder add text:"call the printer" when:… to:me')
+    assert prompt.text.endswith('/reminder add to:me text:"call the printer" when:"2026-12-02 09:00" repeat:never')
 
 
 async def test_sure_skips_a_confirmation_but_not_the_review_of_an_inexact_line(world: World) -> None:

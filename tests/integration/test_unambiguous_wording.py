@@ -73,7 +73,7 @@ async def test_time_slots_in_an_email_are_readable(site: Site) -> None:
     assert "2027-01-12T" not in text
 
 
-async def test_closed_non_binding_poll_says_that_it_is_not_a_decision(world: World) -> None:
+async def test_closed_non_binding_poll_states_a_preference(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll open "Where?" options:"Lima | Oslo" binding:no')
     await ana.send("/vote P-1 Lima")

@@ -55,7 +55,7 @@ EDITS = {
         'rotation assign T-1 @ben reason:"Agreed"',
         "rotation end R-1",
     ],
-    "/digest show": [
+    "/digest show full:yes": [
         "digest pause 14 dec",
         "digest resume",
         "digest schedule none",

@@ -63,7 +63,7 @@ async def test_vote_on_the_rules_cannot_be_steered(
 
 async def test_founder_cannot_change_the_rules_while_members_vote_on_them(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    assert "P-1" in await read_reply(ben, PROPOSE)
+    assert "Members will vote" in await read_reply(ben, PROPOSE)
     assert "already being voted on" in await read_refusal(ana, "/charter propose consent")
 
 
