@@ -184,7 +184,7 @@ def _count_outcomes(texts: list[str]) -> FaultCounts:
     lost = [phrase for phrase in expected if not counts[phrase] and phrase not in marked]
     cards = [f"Question {number}?" for number in range(POLL_COUNT)] + ["Opened meanwhile?", "Opened later?"]
     for question in cards:
-        newest = "Yes: 2. No: 0" if question.startswith("Question") else "0 of 3 "
+        newest = "Yes: 2. No: 0" if question.startswith("Question") else "0 of 3"
         current_cards = [text for text in texts if text.startswith(question) and newest in text]
         lost += [question] * (not current_cards)
         counts[question] = len(
