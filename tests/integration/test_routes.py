@@ -12,10 +12,13 @@ from bot.delivery_failures import DeliveryFailure
 from bot.domain.delivery_log import DeliveryReason, DeliveryState
 from bot.domain.notifications import MemberState
 from bot.errors import GatewayError
+from bot.framework.inbox import Rank
 from bot.ids import PersonId
 from bot.ports.store import TrackedEmail
-from storage.account import reach
+from commands.common.delivery.pending import collect_pending_inbox_items
+from storage.account import notifications, reach
 from storage.groups.tables import Account, Membership
+from storage.members import people
 from storage.polls.voter_rolls import RollEntry
 from storage.session import UnitOfWork
 from tests.support.chat.flaky_gateway import make_outage_error
@@ -399,11 +402,19 @@ async def test_drafts_cause_one_email_to_an_invitee_and_then_only_join_others(te
 async def test_results_by_email_need_no_statement_each(tea: ChatAndEmailWorld) -> None:
     await tea.publish_page("ana", "tea")
     await tea.invite("ana", "fay")
+
+    def count_results(tx: UnitOfWork) -> int:
+        (fay_id,) = people.list_email_only_person_ids(tx, 1)
+        settings = notifications.find_settings(tx, fay_id)
+        assert settings is not None
+        pending = collect_pending_inbox_items(tea.world.app.engine.registry, tx, tea.now, settings)
+        return sum(item.policy.rank is Rank.RESULT for item in pending.values())
+
     counts = []
-    for question in ("Milk?", "Tea?", "Sugar?"):
+    for number, question in enumerate(("Milk?", "Tea?", "Sugar?"), 1):
         await tea.send("ana", f'/poll open "{question}" closes:"in 1 hour"')
         await tea.world.advance(hours=2)
         with record_statements() as statements:
-            await tea.send("fay", "/settings")  # It compares the delivery log with the pending items.
+            assert await tea.world.read_db(count_results) == number
         counts.append(len(statements))
     assert counts[2] <= counts[1]

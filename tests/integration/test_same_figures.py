@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import UTC, datetime
 
 import pytest
 
@@ -24,12 +25,14 @@ async def test_share_of_votes_and_turnout_are_the_same_everywhere(site: Site) ->
     stakeholders = dict.fromkeys(("ana", "ben", "bob", "cleo", "carl", "cora", "cid"), GOVERNMENT)
     ana, *others = await create_group(site.world, members={**stakeholders, "dan": CIVIL, "dora": CIVIL})
     await ana.send("/member import @zoe")  # She has no stakeholder group.
-    await ana.send('/poll "Adopt?"')
     voters = ana, *others[:-1], site.world.get_actor("zoe")
-    await send_batch(site.world, ((voter, "/vote P-1 yes") for voter in voters))
-    await site.world.advance(days=8)
+    for number in (1, 2, 3):  # A chart needs three months.
+        await site.world.advance_to(datetime(2027, number, 4, tzinfo=UTC))
+        await ana.send(f'/poll "Adopt part {number}?"')
+        await send_batch(site.world, ((voter, f"/vote P-{number} yes") for voter in voters))
+        await site.world.advance(days=8)
     await ana.send('/poll "Still open?"')
-    await others[-1].send("/vote P-2 yes")
+    await others[-1].send("/vote P-4 yes")
 
     chat = unwrap_lines((await ana.send("/report")).text)
     assert "civil society 50%" in chat
@@ -46,8 +49,8 @@ async def test_share_of_votes_and_turnout_are_the_same_everywhere(site: Site) ->
     (votes,) = (activity["counts"] for activity in report["balance"]["activities"])
     assert round_percent(votes[names.index(CIVIL)], sum(votes)) == 13
     exported = (await fetch_response_as(ana, "/~1/reports.csv")).text.lower()
-    assert "2026-12,government,7,7,100" in exported
-    assert "2026-12,civil society,1,2,50" in exported
+    assert "2027-03,government,7,7,100" in exported
+    assert "2027-03,civil society,1,2,50" in exported
 
 
 async def test_average_score_is_rounded_once(world: World) -> None:

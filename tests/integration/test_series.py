@@ -248,7 +248,7 @@ async def test_buttons_lead_to_the_editing_of_series(world: World) -> None:
         await ana.send(line)
         assert "Repeats every Friday at 15:00." in (await ana.click("Edit series", expect="prompt")).text
     await ana.send("/group pause next week")
-    assert "no holiday pause" in (await ana.click("Remove break from Mon 7 Dec to Fri 11 Dec")).text
+    assert "has been called off" in (await ana.click("Remove break from Mon 7 Dec to Fri 11 Dec")).text
 
 
 # Random histories
