@@ -64,7 +64,8 @@ async def test_draft_becomes_a_decision_on_discord(pooled_database_url: str) -> 
         await server.advance(minutes=3)
         inbox = await ben.run_line("inbox")
         assert "~~three~~" in inbox.text
-        await ben.click("Keep my vote", inbox.data)
+        ballot = await ben.click("Read and vote", inbox.data)
+        await ben.click("Keep my vote", ballot.data)
         await cleo.run_line("objection resolve O-2")
         await cleo.click("Yes", server.get_message("Proposed by"))
         await server.advance(days=7)
