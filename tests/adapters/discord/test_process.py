@@ -151,13 +151,15 @@ async def test_rotation_and_action_items_survive_kill(tmp_path: Path) -> None:
         await ben.run_command("join", stakeholder="civil society")
         await ana.run_command("rotation create", role="scribe", every="every tuesday 14:00")
         form = await ben.run_context_menu("Create action item", "Somebody should draft the summary.")
-        assert "Added:" in (await ben.submit_modal(form, due="in 3 days")).text
+        assert "draft the summary** is due" in (await ben.submit_modal(form, due="in 3 days")).text
         left_open = await ana.run_context_menu("Create action item", "Somebody should book a room.")
         turn = await ana.run_command("rotation show")
         assert "Scribe" in turn.text
         await bot_process.kill()
         await bot_process.start_and_connect()
-        assert "Added:" in (await ana.submit_modal(left_open, due="tomorrow")).text, "the modal survives the kill"
+        assert "book a room** is due" in (await ana.submit_modal(left_open, due="tomorrow")).text, (
+            "the modal survives the kill"
+        )
         done = await ben.run_command("action done", action="A-1")
         assert "**Completed:**" in done.text
         again = await ana.run_command("rotation show")

@@ -175,7 +175,7 @@ async def test_response_in_progress_is_finished_on_shutdown(discord_bot: Discord
     await discord_bot.server.wait_until(lambda: not discord_bot.server.connections)
     other.execute("ROLLBACK")
     other.close()
-    assert "Added:" in (await adding).text
+    assert "**Wash the cups** was added" in (await adding).text
     await stopping
 
 
