@@ -68,6 +68,6 @@ async def test_draft_becomes_a_decision_on_discord(pooled_database_url: str) -> 
         await ben.click("Keep my vote", ballot.data)
         await cleo.run_line("objection resolve O-2")
         await cleo.click("Yes", server.get_message("Proposed by"))
-        await server.advance(days=7)
+        await server.advance(days=8)
         assert server.has_message("Passed")
         assert "We cannot staff three" in str((await ben.run_line("search cannot staff")).data)

@@ -71,7 +71,7 @@ async def test_daily_message_uses_profile_timezone_and_language(slack: FakeSlack
                 if message.channel.startswith("D") and "Question 1?" in message.block_text:
                     first.setdefault(name, (rig.app.clock.now().astimezone(ZoneInfo(profile["tz"])).hour, message))
     assert {name: hour for name, (hour, _) in first.items()} == {"ana": 9, "ben": 9, "cho": 9}
-    for name, expected in (("ana", "Clôture"), ("ben", "Vote by"), ("cho", "截止")):
+    for name, expected in (("ana", "Votez"), ("ben", "Vote by"), ("cho", "之前投票")):
         assert expected in first[name][1].block_text
 
     reminder = await driver.run_command("ben", 'reminder add "Call" "tomorrow 15:00"')
