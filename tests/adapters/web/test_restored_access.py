@@ -63,7 +63,7 @@ async def test_restore_does_not_revive_revoked_access(tmp_path: Path, receiver: 
         ) == 2
         await ana.send('/poll "Green tea?"')
         await ana.send("/vote P-1 yes")
-        await kaja.click("Yes", await kaja.get("/inbox"))
+        await kaja.click("Yes", await kaja.click("Read and vote", await kaja.get("/inbox")))
         assert LIST not in await collect_emails(site, days=20)
         assert "Passed" in (await ana.send("/poll show P-1")).text
         assert not receiver.take_payloads()

@@ -27,15 +27,19 @@ async def ana(site: Site) -> WebClient:
 
 
 @with_and_without_scripts
-async def test_rotation_is_paused_edited_and_handed_over(ana: WebClient, browser: Browser, *, scripts: bool) -> None:
+async def test_rotation_is_paused_edited_and_handed_over(
+    site: Site, ana: WebClient, browser: Browser, *, scripts: bool
+) -> None:
     async with open_journey(browser, ana, PATH, scripts=scripts, width=375) as journey:
         header = journey.page.locator(".head")
+        await journey.press("More actions")
         await journey.press("Pause rotation")
         await journey.fill("First day", "2026-12-21")
         await journey.fill("Last day", "2027-01-03")
         await journey.press("Pause rotation")
         await expect(header).to_contain_text("a pause from Mon 21 Dec to Sun 3 Jan")
         await journey.check_page()
+        await journey.press("More actions")
         await journey.press("Remove break from Mon 21 Dec to Sun 3 Jan")
         await expect(header).not_to_contain_text("a pause")
         await journey.press("Edit rotation")
@@ -46,7 +50,8 @@ async def test_rotation_is_paused_edited_and_handed_over(ana: WebClient, browser
         await journey.press("Hand over")
         await journey.sheet.get_by_label("Who?").press("b")
         await journey.press("Send request")
-        await expect(journey.toast).to_contain_text("ben")
+        await expect(journey.toast).to_be_visible()
+    assert "Accept" in (await site.world.get_actor("ben").send("/inbox")).text
 
 
 async def test_pause_that_ends_before_it_starts_returns_to_its_form(site: Site, ana: WebClient) -> None:
