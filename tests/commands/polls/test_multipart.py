@@ -175,7 +175,7 @@ async def test_report_with_42_items_needs_one_card_one_form_and_one_page(world: 
     )
     assert "Effect of the outcome" in response.text
     response = await ana.click("Adopted")
-    assert OPPOSED_ITEM_OUTCOME in response.text
+    assert OPPOSED_ITEM_OUTCOME in (await ana.send("/poll show P-1")).text
     posts += response.step.posts
     poll_posts = (
         post

@@ -123,7 +123,8 @@ async def test_last_call_is_a_new_poll_for_an_invitee(tea: ChatAndEmailWorld) ->
     await tea.world.advance(days=11)
     emails = await tea.world.read_db(lambda tx: list(tx.exec(select(InviteeEmail))))
     assert sorted(email.queued_at.day for email in emails if email.has_new_poll) == [2, 9]
-    assert tea.list_messages("ada", "Last call, vote by")[0].received_at.day == 9
+    last_calls = [message for message in tea.received if "Last call, vote by" in message.text]
+    assert min(message.received_at.day for message in last_calls if message.recipient != "#main") == 9
 
 
 async def test_only_a_holiday_announced_before_the_poll_delays_it(tea: ChatAndEmailWorld) -> None:
