@@ -133,7 +133,7 @@ def record_late_refusal(session: Session, email: TrackedEmail, now: datetime) ->
     address = ChannelRef.for_private_conversation(email.account)
     entries = delivery_log.mark_returned(session, address, email.sent_at, DeliveryReason.REJECTED, now)
     notified_voters.record_bounced(session, entries)
-    if person_id := session.scalar(select(Account.person_id).where(Account.ref == email.account)):
+    if person_id := session.exec(select(col(Account.person_id)).where(Account.ref == email.account)).first():
         if not any(entry.is_confidential for entry in entries):  # Others can see the state of an invitation.
             invitations.requeue_invitations(session, person_id)
         delivery_log.schedule_notification_planning(session, person_id, now + _RETURNED_EMAIL_DELAY)
