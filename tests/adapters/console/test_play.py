@@ -313,7 +313,7 @@ def test_default_output_is_a_readable_transcript(tmp_path: Path) -> None:
     assert "  refused (not_found):" in lines
     assert "  more is needed:" in lines
     assert "  in #main, updated:" in lines
-    assert any(line.endswith("1 of 1 members voted.") for line in lines[lines.index("    P-1  Green?") :])
+    assert any(line.endswith("1 of 1 voted.") for line in lines[lines.index("    P-1  Green?") :])
     assert "+2d  (Thu 3 Dec 2026, 09:00 UTC)" in lines
     assert max(map(len, lines)) <= 78
 
