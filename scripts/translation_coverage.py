@@ -66,6 +66,7 @@ eva: press "Yes" on P-1
 eva: press "No" on P-1
 ben: press "Details" on P-1
 ben: /poll "¿Dónde?" Lima, Quito friday
+ben: press "Confirm"
 eva: press "Quito" on P-2
 ben: /poll "¿Adoptar el plan?" method:consent closes:friday
 eva: press "Agree" on P-3

@@ -276,7 +276,7 @@ def _format_counts(
     if len(parts) == 1:
         return [render_line(Text("{n}", n=numbers[0]))]
     return [
-        render_line(Text("{n} {item}", n=number, item=part))
+        render_line(Text("{n} {item}", context="tally", n=number, item=part))
         for part, number in zip(parts, numbers, strict=True)
         if number or not any(numbers)
     ]

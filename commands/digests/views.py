@@ -305,7 +305,10 @@ def format_votes(breakdown: Breakdown, counts: Sequence[int]) -> LazyText:
     """Format one row of a breakdown without its zeros: "2 yes and 1 no"."""
     pairs = zip(breakdown.categories, counts, strict=True)
     return Text(
-        "{text}", text=join_and(*(Text("{n} {item}", n=n, item=choice) for choice, n in pairs if n or not any(counts)))
+        "{text}",
+        text=join_and(
+            *(Text("{n} {item}", context="tally", n=n, item=choice) for choice, n in pairs if n or not any(counts))
+        ),
     )
 
 

@@ -59,7 +59,7 @@ ben: /poll "Qui anime ?" Ben, Eva votes:secret closes:vendredi
 eva: press "Eva" on P-7
 ben: /poll "Adopter le plan ?" method:consent closes:vendredi
 chloe: press "D’accord" on P-8
-dia: press "Je m’abstiens" on P-8
+dia: press "Je reste en retrait" on P-8
 ben: /poll "Fredonner ?" A, B method:hum closes:vendredi
 eva: /vote P-9 1=fort
 ben: /poll "Quelle gradation ?" method:gradients closes:vendredi
