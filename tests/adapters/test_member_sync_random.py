@@ -199,7 +199,7 @@ class RandomHistory:
             model.join_by_role(person)
         can_vote = model.is_present(person) and person in model.polls[number].roll
         self.check(
-            bool(re.search("You voted Yes|already voted yes", text)) is can_vote,
+            bool(re.search("You voted Yes|already voted Yes", text)) is can_vote,
             f"{name} on P-{number}: {text}",
         )
         if can_vote:
