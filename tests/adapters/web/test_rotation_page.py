@@ -51,7 +51,7 @@ async def test_rotation_is_paused_edited_and_handed_over(
         await journey.sheet.get_by_label("Who?").press("b")
         await journey.press("Send request")
         await expect(journey.toast).to_be_visible()
-    assert "Accept" in (await site.world.get_actor("ben").send("/inbox")).text
+    assert "take over as host" in (await site.world.get_actor("ben").send("/inbox")).text
 
 
 async def test_pause_that_ends_before_it_starts_returns_to_its_form(site: Site, ana: WebClient) -> None:
@@ -66,6 +66,7 @@ async def test_pause_that_ends_before_it_starts_returns_to_its_form(site: Site, 
 async def test_one_of_two_holidays_is_removed_on_the_overview(site: Site, ana: WebClient, browser: Browser) -> None:
     await site.world.get_actor("ana").send("/group pause 21 dec to 3 jan, 6 jan")
     async with open_journey(browser, ana, "/harmattan", scripts=False, width=375) as journey:
+        await journey.page.locator("summary", has_text="About this group").press("Enter")
         await journey.press("Remove break from Mon 21 Dec to Sun 3 Jan")
         await expect(journey.page.locator("main")).to_contain_text("is paused on Wed 6 Jan")
 
