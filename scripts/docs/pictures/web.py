@@ -41,7 +41,7 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
                 await page.evaluate(REMOVE_DEMO_CONTROLS)
                 await fit_viewport(page, 1280, 1295)
                 await save_screenshots(page, "dashboard")
-            for name, path, height in (("register", GROUP_PATH, 960), ("decision", DECISION_PATH, 1170)):
+            for name, path, height in (("register", GROUP_PATH, 960), ("decision", DECISION_PATH, 1040)):
                 # Only the demo's home page signs a visitor in, so these are the public's pages.
                 await take_screenshots(browser, name, demo.url + path, max_height=height, script=REMOVE_DEMO_CONTROLS)
         async with open_site(f"sqlite:///{folder}/site.db") as site:
