@@ -20,7 +20,6 @@ from pydantic import SecretStr
 from bot import __version__
 from bot.app import plugins
 from bot.app.logs import hide_url_credentials
-from bot.app.round_trip import wait_for_round_trip
 from bot.app.samples import make_samples
 from bot.engine.platform import LiveCheckPlatform, Platform
 from bot.i18n import catalog
@@ -74,6 +73,9 @@ async def check_live_channel(
     is_interactive: bool,
 ) -> Sequence[CheckResult]:
     """Send and delete test messages on the platform that recognises a channel's id or link."""
+    # Imported late: it loads the HTTP server, which only this check needs.
+    from bot.app.round_trip import wait_for_round_trip
+
     for platform in platforms:
         round_trip = partial(wait_for_round_trip, settings, database, platform) if is_interactive else None
         if isinstance(platform, LiveCheckPlatform) and (

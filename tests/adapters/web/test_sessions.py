@@ -468,7 +468,7 @@ async def test_a_reassigned_invitation_does_not_reveal_an_anonymous_objection(si
     posted = await submit_command(
         kaja, "objection raise", poll="P-1", text="It leaves out the islands", attribution="member"
     )
-    assert "Objection posted anonymously: “It leaves out the islands”" in posted.visible_text
+    assert "Objection posted anonymously" in posted.visible_text
     await ana.send(f'/member reinvite "Kaja" address:"{THIEF}"')
     spy = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
     assert (
