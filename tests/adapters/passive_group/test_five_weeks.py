@@ -171,7 +171,7 @@ def measure_busiest_week(messages: Sequence[Message], names: Iterable[str]) -> t
 
 
 def measure_longest_digest(messages: Iterable[Message]) -> int:
-    return max(count_words(message) for message in messages if "Audit log" in message.text)
+    return max(count_words(message) for message in messages if "full digest" in message.text.lower())
 
 
 def count_ballots_without_text(messages: Iterable[Message]) -> int:
@@ -181,7 +181,7 @@ def count_ballots_without_text(messages: Iterable[Message]) -> int:
 
 def count_missed_results(messages: Sequence[Message], names: Iterable[str]) -> int:
     return sum(
-        not any(re.search(rf"{re.escape(question)}\W+(Passed|Rejected)", message.text) for message in own)
+        not any(re.search(rf"{re.escape(question)}\W+(http\S+\s+)?(Passed|Rejected)", message.text) for message in own)
         for own in (select_alerts(messages, name) for name in names)
         for question in TEXTS
     )
@@ -237,11 +237,10 @@ async def test_budgets_on_discord(pooled_database_url: str) -> None:
 
 
 async def test_budgets_by_email(site: Site) -> None:
-    """Emails are slow to build, and these budgets are for one reader. So only eight people get any."""
+    """Emails are slow to build, and these budgets are for one reader. So most members turn theirs off."""
     passive = ("Eve", "Femi", "Gita", "Rui", "Sam", "Nia")
-    cast = {name: STAKEHOLDERS[name] for name in (*ACTIVE, *passive)}
-    group = await set_up(EmailPlatform(site, Roster(cast, [name for name in ACCEPTING if name in cast], "balanced")))
-    for name in ACTIVE[2:]:
+    group = await set_up(EmailPlatform(site, ROSTER))
+    for name in sorted(set(ACCEPTING) - {"Ben", *passive}):
         await group.run(name, "settings", messages="off")
     messages = await play_five_weeks(group)
     message_count, word_count = measure_busiest_week(messages, ["Gita"])
