@@ -39,7 +39,7 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
             async with browser.open_page() as page:
                 await open_overview_as_amina(page, demo.url)
                 await page.evaluate(REMOVE_DEMO_CONTROLS)
-                await fit_viewport(page, 1280, 1295)
+                await fit_viewport(page, 1366, 1295)
                 await save_screenshots(page, "dashboard")
             for name, path, height in (("register", GROUP_PATH, 960), ("decision", DECISION_PATH, 1040)):
                 # Only the demo's home page signs a visitor in, so these are the public's pages.
