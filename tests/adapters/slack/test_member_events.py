@@ -172,4 +172,4 @@ async def test_private_channel_requires_the_groups_read_scope(slack: FakeSlack, 
         "CONVENOR_SLACK_API_URL": f"{slack.address}/api",
     }
     results = await SlackPlatform(Settings(**settings), {}, rig.app.clock).check(())
-    assert any("groups:read is missing" in str(result) and "Reinstall" in str(result) for result in results)
+    assert any("groups:read is missing" in str(result) and "reinstall" in str(result) for result in results)
