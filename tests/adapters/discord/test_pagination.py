@@ -23,7 +23,8 @@ async def test_pagination_works_after_restart_and_only_for_its_user(
 ) -> None:
     background = "Tea is to be had. " * 218
     await ana.run_line(f'poll open "Shall we adopt it?" text:"{background}"')
-    first = await ana.click("Details", await discord_bot.wait_for_message("Shall we adopt it?"))
+    await discord_bot.run_pending()  # The notification that precedes the card has no such button.
+    first = await ana.click("Details", discord_bot.get_message("Shall we adopt it?"))
     second = await ana.click(NEXT_PAGE_LABEL, first.data)
     assert "Opened by Ana." in second.text
     assert second.data["flags"] & 64

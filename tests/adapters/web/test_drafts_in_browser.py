@@ -24,6 +24,7 @@ async def test_draft_becomes_a_decision_on_a_phone(site: Site, browser: Browser)
         async def tap(label: str, result: str) -> None:
             scope = page.locator("dialog[open]" if await page.locator("dialog[open]").count() else "main")
             await scope.get_by_role("button", name=label).first.click()
+            await expect(page.locator("[aria-busy]")).to_have_count(0)  # The old page may contain the result too.
             await expect(page.locator("body")).to_contain_text(result, timeout=30_000)
             assert await measure_overflow(page) == 0
 
