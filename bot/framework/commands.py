@@ -98,6 +98,8 @@ class MenuItem:
     menu: Menu
     label: Text | None = None
     """Defaults to the command's title, or else its description."""
+    has_own_page: bool = False
+    """Whether a web page offers the command, so that the list of settings does not repeat it."""
 
 
 @frozen
@@ -218,6 +220,7 @@ class Command:
         path: The canonical name, which buttons, forms, URLs and the API use.
         description: One line for lists of commands.
         title: The title of the form and the label in menus. Defaults to `description`.
+        link_question: What the page behind an email's button asks before it runs the command.
         example: A line that works, for the help.
         aliases: Other paths that people may type, optionally with arguments: "comment kind:comment". Never listed.
             One that ends with "?" may mean something else, so the user reviews the command first.
@@ -244,6 +247,7 @@ class Command:
     path: ClassVar[str]
     description: ClassVar[Text]
     title: ClassVar[Text | None] = None
+    link_question: ClassVar[Text | None] = None
     example: ClassVar[str | Text] = ""
     aliases: ClassVar[tuple[str, ...]] = ()
     hidden: ClassVar[bool] = False

@@ -125,7 +125,7 @@ class ShowDigest(Command):
     read_only = True
     long_running = True
     example = "/digest show"
-    entry_points = (MenuItem(Menu.FEATURES), MenuItem(Menu.MORE), MenuItem(Menu.MANAGE), Modal())
+    entry_points = (MenuItem(Menu.FEATURES), MenuItem(Menu.MORE), MenuItem(Menu.MANAGE, has_own_page=True), Modal())
 
     page: Annotated[
         int, IntParam(description=Text("the page number, to show more decisions and polls"), max_value=1000)

@@ -304,7 +304,14 @@ class ShowRotation(Command):
     permission = Permission.ANYONE
     read_only = True
     example = "/rotation show"
-    entry_points = (MenuItem(Menu.FEATURES), MenuItem(Menu.MANAGE), Page("rotation"), Page("R-"), Page("T-"), Modal())
+    entry_points = (
+        MenuItem(Menu.FEATURES),
+        MenuItem(Menu.MANAGE, has_own_page=True),
+        Page("rotation"),
+        Page("R-"),
+        Page("T-"),
+        Modal(),
+    )
 
     rotation: Annotated[
         Rotation | Turn | None,
@@ -319,6 +326,7 @@ class ShowRotation(Command):
 
 class ConfirmTurn(Command):
     path = "rotation accept"
+    link_question = Text("Will you take this turn?")
     aliases = ("turn yes", "turn accept")
     description = Text("Accept your turn in a rotation")
     long_running = True

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Annotated, Final, cast
+from typing import Annotated, cast
 from urllib.parse import urlencode
 
 import fastapi
@@ -59,12 +59,6 @@ from bot.i18n import Text
 from bot.system import generate_key
 
 router = create_page_router()
-
-_QUESTIONS: Final = {
-    "action done": Text("Is this done?"),
-    "meeting rsvp": Text("Will you attend?"),
-    "rotation accept": Text("Will you take this turn?"),
-}
 
 
 @frozen
@@ -300,7 +294,9 @@ def _make_confirmation(site: WebSite, link: PersonalLink) -> Reply:
     if link.button is not None:
         label = Text("Confirm: {answer}", answer=link.button.label)
         confirm = replace(link.button, label=label, style=ButtonStyle.PRIMARY)
-        return Reply.from_parts(Heading(_QUESTIONS.get(confirm.path, Text("Please confirm"))), ButtonRow([confirm]))
+        signature = site.engine.signatures.get(confirm.path)
+        question = signature.command.link_question if signature else None
+        return Reply.from_parts(Heading(question or Text("Please confirm")), ButtonRow([confirm]))
     claims = link.claims
     command = site.engine.signatures[claims.command_path].command
     address = claims.unconfirmed_email if claims.command_path == CHANGE_EMAIL_PATH else None

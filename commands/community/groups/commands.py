@@ -235,7 +235,7 @@ class UpdateGroupSettings(Command):
     permission = Permission.COORDINATOR
     example = "/group settings zone:Paris joining:approved"
     form = FormSpec(Text("Save"), ("name", "language", "zone", "stakeholders", "seats"), more=("seats",))
-    entry_points = (MenuItem(Menu.MANAGE),)
+    entry_points = (MenuItem(Menu.MANAGE, has_own_page=True),)
     name: Annotated[
         str, TextParam(description=Text("the new name"), label=Text("Name"), max_length=MAX_GROUP_NAME_LENGTH)
     ] = ""
@@ -325,7 +325,7 @@ class ManageChannels(Command):
     description = Text("View, add or remove group channels")
     permission = Permission.COORDINATOR
     example = "/group channel add"
-    entry_points = (MenuItem(Menu.MANAGE),)
+    entry_points = (MenuItem(Menu.MANAGE, has_own_page=True),)
     change: Annotated[
         ChannelChangeChoice | None,
         ChoiceParam(
@@ -354,7 +354,7 @@ class SwitchModules(Command):
     permission = Permission.COORDINATOR
     example = "/group modules on:meetings off:glossary"
     form = FormSpec(Text("Save"), ("on", "off"))
-    entry_points = (MenuItem(Menu.MANAGE),)
+    entry_points = (MenuItem(Menu.MANAGE, has_own_page=True),)
 
     on: Annotated[
         tuple[str, ...],

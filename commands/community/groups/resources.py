@@ -26,23 +26,6 @@ from storage.services import activity
 
 PUBLIC_GROUPS_PER_PAGE = 10
 """Anyone can request this list, so its pages are short."""
-_COMMANDS_WITH_OWN_PAGE = frozenset(
-    (
-        "group settings",
-        "group channel",
-        "group modules",
-        "charter show",
-        "digest show",
-        "election open",
-        "member list",
-        "policy set",
-        "policy show",
-        "rotation show",
-        "token list",
-        "webhook list",
-    )
-)
-"""The entries of the Manage menu that the settings page does not repeat."""
 
 
 def get_group(ctx: Context, command: commands.ShowGroup) -> schemas.Group:
@@ -160,7 +143,10 @@ def get_settings(ctx: Context, command: commands.ShowManageMenu) -> schemas.Grou
             )
         ],
         "more": [
-            button for button in list_menu_buttons(ctx, Menu.MANAGE) if button.path not in _COMMANDS_WITH_OWN_PAGE
+            button
+            for button in list_menu_buttons(ctx, Menu.MANAGE)
+            if (item := ctx.registry.commands[button.path].command.find_menu_item(Menu.MANAGE))
+            and not item.has_own_page
         ],
     }
     return schemas.GroupSettings(

@@ -415,7 +415,7 @@ class ListMembers(Command):
     permission = Permission.OBSERVER
     read_only = True
     example = Text("/member list government")
-    entry_points = (MenuItem(Menu.MANAGE), Modal())
+    entry_points = (MenuItem(Menu.MANAGE, has_own_page=True), Modal())
     stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM, PickerOption()] = None
     page: Annotated[int, IntParam(description=Text("the page number"), min_value=1, max_value=1000)] = 1
 

@@ -31,7 +31,7 @@ class ShowCharter(Command):
     permission = Permission.ANYONE
     read_only = True
     example = "/charter show"
-    entry_points = (MenuItem(Menu.MANAGE), Page("rules"), Modal())
+    entry_points = (MenuItem(Menu.MANAGE, has_own_page=True), Page("rules"), Modal())
 
     preset: Annotated[Charter | None, _PRESET_PARAM] = None
     version: Annotated[

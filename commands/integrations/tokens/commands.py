@@ -31,7 +31,7 @@ class ListTokens(Command):
     scope = GroupScope.NONE
     read_only = True
     example = "/token list"
-    entry_points = (MenuItem(Menu.MANAGE),)
+    entry_points = (MenuItem(Menu.MANAGE, has_own_page=True),)
 
 
 class AddToken(Command):

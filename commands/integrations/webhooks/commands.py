@@ -24,7 +24,7 @@ class ListWebhooks(Command):
     permission = Permission.OBSERVER
     read_only = True
     example = "/webhook list"
-    entry_points = (MenuItem(Menu.MANAGE),)
+    entry_points = (MenuItem(Menu.MANAGE, has_own_page=True),)
 
 
 class AddWebhook(Command):

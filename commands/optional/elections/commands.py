@@ -36,7 +36,7 @@ class OpenElection(Command):
     example = Text('/election open "Coordinator election 2030" coordinator seats:2 until:"31 December 2030"')
     form = FormSpec(Text("Call for nominations"), ("role", "seats", "closes"))
     entry_points = (
-        MenuItem(Menu.MANAGE),
+        MenuItem(Menu.MANAGE, has_own_page=True),
         NewMenuItem(Text("Election"), Text("Call for nominations, then hold a vote.")),
     )
 

@@ -56,7 +56,7 @@ class SetParticipationPolicy(Command):
     permission = Permission.COORDINATOR
     example = Text('/policy set proposal:"Which affected parties are not represented?" member:"Whom do you represent?"')
     form = FormSpec(Text("Save"), ("terms", "proposal", "member", "ask"))
-    entry_points = (MenuItem(Menu.MANAGE),)
+    entry_points = (MenuItem(Menu.MANAGE, has_own_page=True),)
 
     terms: Annotated[
         str,
