@@ -77,18 +77,18 @@ async def test_common_tasks_take_at_most_three_clicks(site: Site, email_group: E
         text = await luz.click("Read and vote")
         assert luz.page.url == f"{home}/P-5"
         assert text.index(REPORT) < text.index("Old readings stay online") < text.index("Agree to all")
-        assert "You agreed to all 3 items" in await luz.click("Agree to all")
+        assert "Vote cast" in await luz.click("Agree to all")
         assert luz.clicks == 2, "a member reads a report in parts, and agrees"
 
     async with open_phone(email_group.hana) as hana:
         for kind, values, button, expected in (
-            ("Meeting", {"Date and time": "2027-01-12T15:00"}, "Schedule meeting", "Scheduled"),
+            ("Meeting", {"Date and time": "2027-01-12T15:00"}, "Schedule meeting", "Tue 12 Jan 2027, 15:00"),
             ("Public comment", {"Question": "Which harbours?"}, "Open for comments", "Anyone can comment"),
             (
                 "Proposal",
                 {"Question": "Buy buoys?", "Background": "They cost 900."},
                 "Post poll",
-                "Posted",
+                "0 of 6 voted",
             ),
         ):
             await hana.start_at(home)
@@ -110,7 +110,8 @@ async def test_common_tasks_take_at_most_three_clicks(site: Site, email_group: E
         await zoe.click("Submit comment")
         await site.run_pending()
         await zoe.follow_email_link(get_email_link(site.mail_server.take_emails()[0]))
-        assert "Comment posted: “Keep Tema.”" in await zoe.page.inner_text("body")
+        assert "Comments 1" in await zoe.page.inner_text("main")
+        assert "Keep Tema." in await zoe.page.inner_text("main")
         assert zoe.clicks == 3, "an outsider comments, with the link in the e-mail"
 
     async with open_phone() as journalist:
