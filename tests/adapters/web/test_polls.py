@@ -274,7 +274,7 @@ async def test_disposition_is_paginated_but_its_csv_file_is_complete(
     first = await visitor.get("/harmattan/P-1/disposition")
     assert re.findall(r"Remark by (\w+)", first.text) == ["cleo", "ben"]
     assert re.findall(r"Remark by (\w+)", (await visitor.click("Next page", first)).text) == ["dan"]
-    table = await visitor.click("Download the table (CSV)", first)
+    table = await visitor.click("Export CSV", first)
     assert re.findall(r"Remark by (\w+)", table.text) == ["cleo", "ben", "dan"]
     for query in ("", "?poll=//example.org", "?poll=P-9"):
         assert (await visitor.get(f"/harmattan/answers{query}")).status == 404

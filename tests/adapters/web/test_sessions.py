@@ -622,10 +622,7 @@ async def test_session_from_invitation_has_coordinator_permissions(site: Site) -
     group = await make_group(site)
     await group.ana.send('/member role "Kaja" coordinator')
     kaja = await sign_in(site, group.invitation)
-    assert (
-        "now has the role of facilitator"
-        in (await submit_command(kaja, "member role", who="ben", role="facilitator")).visible_text
-    )
+    assert "Facilitating ben" in (await submit_command(kaja, "member role", who="ben", role="facilitator")).visible_text
 
 
 async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(
@@ -692,10 +689,8 @@ async def test_merge_requires_newcomer_to_name_the_invited_address(site: Site) -
         NEEDS_SIGN_IN
         in (await submit_command(forwarded, "member claim", participant="4", expect="refusal")).visible_text
     )
-    assert (
-        "Your email address and chat account now share a single membership of"
-        in (await submit_command(spy, "member claim", participant="4")).visible_text
-    )
+    assert "Eligible voters 4 people" in (await spy.get("/harmattan")).visible_text
+    assert "Eligible voters 3 people" in (await submit_command(spy, "member claim", participant="4")).visible_text
 
 
 async def test_the_button_after_joining_asks_for_the_invited_address(site: Site) -> None:
