@@ -689,7 +689,7 @@ async def test_merge_requires_newcomer_to_name_the_invited_address(site: Site) -
         NEEDS_SIGN_IN
         in (await submit_command(forwarded, "member claim", participant="4", expect="refusal")).visible_text
     )
-    assert "Eligible voters 4 people" in (await spy.get("/harmattan")).visible_text
+    assert (await spy.get("/harmattan")).status == 404
     assert "Eligible voters 3 people" in (await submit_command(spy, "member claim", participant="4")).visible_text
 
 
