@@ -306,7 +306,8 @@ def _make_confirmation(site: WebSite, link: PersonalLink) -> Reply:
 
 async def _find_invitation(site: WebSite, request: Request) -> Reply | None:
     """Return the invitation to the link's group, if the user has not been active there yet."""
-    if GROUP_PARAM not in request.arguments:
+    # An anonymous objector must be able to answer without accepting, which others could see.
+    if GROUP_PARAM not in request.arguments or "objection" in request.arguments:
         return None
     arguments = {GROUP_PARAM: request.arguments[GROUP_PARAM]}
     response = await site.engine.handle(
