@@ -44,6 +44,9 @@ class DigestContent:
     due_soon: tuple[SummaryItem, ...] = ()
     unconfirmed_turns: tuple[SummaryItem, ...] = ()
     member_states: tuple[SummaryItem, ...] = ()
+    """The members who are not notified or only invited. Only a full digest names them; a short one has the counts."""
+    unreached_count: int = 0
+    invited_count: int = 0
     progress: tuple[SummaryItem, ...] = ()
     updates: tuple[SummaryItem, ...] = ()
     key_dates: tuple[SummaryItem, ...] = ()

@@ -44,13 +44,15 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
     schedule = get_personal_schedule(ctx.tx, ctx.group.id)
     reader = make_caller_context(ctx, schedule)
     if filters.issue is None:
-        content = collect_digest(reader, ctx.now)
+        content = collect_digest(reader, ctx.now, is_full=True)
     elif (issue := schedules.list_issues_by_number(ctx.tx, schedule).get(filters.issue)) is None:
         raise not_found_error(Text("That digest was not found."))
     elif issue.period_end < schedule.period_end:
         content = collect_archived_issue(reader, issue)
     else:
-        content = collect_digest(replace(reader, since=issue.period_start), issue.period_end, issue.result_poll_keys)
+        content = collect_digest(
+            replace(reader, since=issue.period_start), issue.period_end, issue.result_poll_keys, is_full=True
+        )
     content = remove_repeats(content)
     return schemas.Digest(
         issue=filters.issue,

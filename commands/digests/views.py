@@ -272,12 +272,11 @@ class DigestRenderer:
         return join_lines(*lines, _format_rest(sum(map(self._count_later, deadlines)))) if lines else None
 
     def _render_member_counts(self) -> Iterator[Footnote]:
-        members = self.content.member_states
-        if unreached := sum(item.is_urgent for item in members):
+        if unreached := self.content.unreached_count:
             yield Footnote(
                 Plural("{n} member gets no notifications.", "{n} members get no notifications.", n=unreached)
             )
-        if invited := len(members) - unreached:
+        if invited := self.content.invited_count:
             yield Footnote(Plural("{n} invitation is unanswered.", "{n} invitations are unanswered.", n=invited))
 
 

@@ -221,10 +221,36 @@ _IS_OFF = sa.exists().where(
 )
 
 
+# For an EXISTS beside OR, PostgreSQL would read all accounts into a hash table.
+_ACCOUNT_COUNT = sa.select(sa.func.count()).where(col(Account.person_id) == Membership.person_id).scalar_subquery()
+_WITHOUT_NOTIFICATIONS = sa.select(col(Membership.person_id)).where(
+    _IN_GROUP,
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+    (_ACCOUNT_COUNT == 0) | _IS_OFF | col(Membership.invitation_status).is_not(None),
+    ~(ACTIVE_MEMBERSHIP_CONDITION & notifications.has_lost_route_condition(Membership)),
+)
+
+
 def list_person_ids_without_notifications(session: Session, group_id: int) -> list[PersonId]:
-    """List the members who have no account, have stopped all messages or are only invited."""
-    # For an EXISTS beside OR, PostgreSQL would read all accounts into a hash table.
-    account_count = sa.select(sa.func.count()).where(col(Account.person_id) == Membership.person_id).scalar_subquery()
-    is_left_out = (account_count == 0) | _IS_OFF | col(Membership.invitation_status).is_not(None)
-    query = sa.select(col(Membership.person_id)).where(_IN_GROUP, MEMBERSHIP_NOT_ENDED_CONDITION, is_left_out)
-    return list(session.scalars(query, {"group_id": group_id}))
+    """List the members who have no account, have stopped all messages or are only invited.
+
+    Those who have become unreachable are left out, because the coordinators' inbox has them.
+    """
+    return list(session.scalars(_WITHOUT_NOTIFICATIONS, {"group_id": group_id}))
+
+
+def count_members_without_notifications(session: Session, group_id: int) -> tuple[int, int]:
+    """Count the members of `list_person_ids_without_notifications`, without loading their settings.
+
+    Returns:
+        The number who get nothing, and the number whose state is `MemberState.INVITED`.
+    """
+    status = col(Membership.invitation_status)
+    is_invited = (status == InvitationStatus.QUEUED) | (
+        (status == InvitationStatus.SENT) & ~notifications.HAS_OPTED_OUT_CONDITION
+    )
+    query = _WITHOUT_NOTIFICATIONS.with_only_columns(
+        sa.func.count(), sa.func.count().filter(is_invited), maintain_column_froms=True
+    )
+    total, invited = session.exec(query, params={"group_id": group_id}).one()
+    return total - invited, invited

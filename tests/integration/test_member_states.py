@@ -2,7 +2,16 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from functools import partial
+
+import pytest
+
+from bot.domain.members import InvitationStatus
+from bot.domain.notifications import MemberState, NotificationFrequency
 from storage.account import notifications, reach
+from storage.members import memberships
+from storage.session import UnitOfWork
 from tests.support.harness import START
 from tests.support.scenarios.chat_and_email import open_chat_and_email_world
 from tests.support.scenarios.groups import create_group
@@ -30,3 +39,29 @@ async def test_state_follows_settings_invitations_and_bounces(database_url: str)
         "hal": "invited",
         "ida": "unreachable",
     }
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("frequency", [NotificationFrequency.DAILY, NotificationFrequency.OFF])
+async def test_count_of_invitees_agrees_with_their_states(database_url: str, frequency: NotificationFrequency) -> None:
+    def count_with_status(tx: UnitOfWork, status: InvitationStatus) -> tuple[MemberState, tuple[int, int]]:
+        (invitee,) = (member for member in memberships.list_current(tx, 1) if member.name == "hal")
+        memberships.get_membership_row(tx, invitee.id).invitation_status = status
+        settings = notifications.find_settings(tx, invitee.person_id)
+        assert settings is not None
+        schedule = replace(settings.schedule, frequency=frequency)
+        notifications.save_settings(tx, replace(settings, schedule=schedule, has_chosen_frequency=True))
+        return reach.get_member_states(tx, 1, START)[invitee.person_id], reach.count_members_without_notifications(
+            tx, 1
+        )
+
+    async with open_chat_and_email_world(database_url, START) as tea:
+        await create_group(tea.world)
+        await tea.publish_page("ana", "tea")
+        await tea.invite("ana", "hal", accepts=False)
+        for status in InvitationStatus:
+            state, counts = await tea.world.app.store.write(partial(count_with_status, status=status))
+            if status is InvitationStatus.EXHAUSTED:  # The coordinators' inbox reports it instead.
+                assert counts == (0, 0)
+            else:
+                assert counts == ((0, 1) if state is MemberState.INVITED else (1, 0)), status

@@ -12,7 +12,6 @@ from bot.rendering.phrases import format_name_or_placeholder
 from commands.community.members import selectors
 from commands.community.members.views import moves as move_views
 from storage import audit
-from storage.account import notifications
 from storage.account.reach import list_person_ids_without_notifications
 from storage.audit_kinds import MemberAudit
 from storage.members import memberships
@@ -20,7 +19,7 @@ from storage.session import UnitOfWork
 
 
 def list_member_states(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:
-    """Yield everyone who is not notified or has not accepted. Those who have become unreachable are in the inbox."""
+    """Yield everyone who is not notified or has not accepted."""
     if not context.is_for_coordinator or context.person_id is None:
         return
     tx = context.tx
@@ -28,14 +27,11 @@ def list_member_states(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryI
     person_ids = set(list_person_ids_without_notifications(tx, group_id))
     if not person_ids:
         return
-    person_ids.difference_update(notifications.list_person_ids_with_lost_route(tx, group_id))
     members = [member for member in memberships.list_current(tx, group_id) if member.person_id in person_ids]
     rows = selectors.list_reach_rows(tx, context.registry.web, group_id, context.now, members)
     for row in sorted(rows, key=lambda row: row.state is MemberState.INVITED):
         text = Text("{state} · {detail}", state=row.label, detail=row.detail) if row.detail else row.label
-        yield SummaryItem(
-            context.now, text, row.buttons, title=row.member.name, is_urgent=row.state is not MemberState.INVITED
-        )
+        yield SummaryItem(context.now, text, row.buttons, title=row.member.name)
 
 
 def list_moves(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:

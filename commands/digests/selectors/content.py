@@ -21,7 +21,7 @@ from commands.common.context import Context
 from commands.digests import domain
 from commands.digests.domain import WEEK, DigestContent
 from storage import audit
-from storage.account import notifications
+from storage.account import notifications, reach
 from storage.digests.schedules import DigestIssue, DigestSchedule
 from storage.engine import outbox
 from storage.groups import groups
@@ -65,6 +65,7 @@ def collect_digest(
     daily_items: Sequence[InboxItem] = (),
     *,
     only_for: ParticipantNumber | None = None,
+    is_full: bool = False,
 ) -> DigestContent:
     """Collect what happened in a period, and what is pending now.
 
@@ -75,6 +76,7 @@ def collect_digest(
         result_keys: The results that an issue reports. None means all of the period.
         daily_items: What the reader's daily message asks of them, in any group.
         only_for: Leave out other members' duties and the warnings, as in this member's weekly email.
+        is_full: Whether to name the members who are not notified, instead of counting them.
     """
     ahead = replace(context, until=end_of_day(max(context.until, context.now + WEEK), context.group.timezone))
 
@@ -104,6 +106,11 @@ def collect_digest(
     candidates = chain(overdue, finished, due_soon, unconfirmed_turns, updates, progress, key_dates, urgent, upcoming)
     inbox = {item.key: item for item in (*_list_inbox_items(context), *daily_items)}.values()
     own_ids = {item.short_id for item in inbox if item.short_id and item.group_id == context.group.id}
+    unreached_count, invited_count = (
+        reach.count_members_without_notifications(context.tx, context.group.id)
+        if context.is_for_coordinator and context.person_id
+        else (0, 0)
+    )
     return DigestContent(
         group=context.group,
         since=context.since,
@@ -121,7 +128,9 @@ def collect_digest(
         finished=finished,
         due_soon=due_soon,
         unconfirmed_turns=unconfirmed_turns,
-        member_states=list_items(SummarySection.MEMBER_STATES),
+        member_states=list_items(SummarySection.MEMBER_STATES) if is_full else (),
+        unreached_count=unreached_count,
+        invited_count=invited_count,
         progress=progress,
         updates=updates,
         key_dates=key_dates,
