@@ -8,45 +8,23 @@ import sys
 import traceback
 from pathlib import Path
 
-from benchmarks import (
-    ballots,
-    clicks,
-    closing,
-    digests,
-    discord,
-    dispatch,
-    growth,
-    languages,
-    outbox,
-    scaling,
-    search,
-    slack,
-    starting,
-    timers,
-    vote,
-    web,
-    writer,
-)
+from benchmarks import clicks, closing, digests, discord, growth, outbox, scaling, search, slack, starting, week, writer
 from benchmarks.measure import Measurement
+from bot.app.process import tune_garbage_collector
 
 BENCHES = {
-    "dispatch": dispatch.run_benchmark,
-    "languages": languages.run_benchmark,
-    "ballots": ballots.run_benchmark,
-    "vote": vote.run_benchmark,
-    "search": search.run_benchmark,
-    "growth": growth.run_benchmark,
-    "writer": writer.run_benchmark,
-    "closing": closing.run_benchmark,
-    "digests": digests.run_benchmark,
-    "timers": timers.run_benchmark,
-    "outbox": outbox.run_benchmark,
-    "starting": starting.run_benchmark,
+    "week": week.run_benchmark,
     "clicks": clicks.run_benchmark,
     "slack": slack.run_benchmark,
     "discord": discord.run_benchmark,
-    "web": web.run_benchmark,
+    "digests": digests.run_benchmark,
+    "closing": closing.run_benchmark,
+    "writer": writer.run_benchmark,
+    "growth": growth.run_benchmark,
+    "search": search.run_benchmark,
+    "outbox": outbox.run_benchmark,
     "scaling": scaling.run_benchmark,
+    "starting": starting.run_benchmark,
 }
 
 
@@ -60,7 +38,7 @@ def main(names: list[str]) -> int:
         return 2
     measures: list[Measurement] = []
     failed: list[str] = []
-    print(f"{'measure':34} {'value':>12} {'unit':10} {'floor':>12} {'ratio':>8}", flush=True)
+    print(f"{'measure':34} {'value':>12} {'unit':10} {'aim':>12} {'ratio':>8}", flush=True)
     for name in names or BENCHES:
         try:
             for measure in BENCHES[name]():
@@ -84,4 +62,5 @@ def _format_row(measure: Measurement) -> str:
 
 if __name__ == "__main__":
     logging.disable(logging.WARNING)  # Some benchmarks skip weeks at once, which logs late jobs.
+    tune_garbage_collector()  # As a server does.
     sys.exit(main(sys.argv[1:]))

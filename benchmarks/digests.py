@@ -6,9 +6,10 @@ import asyncio
 from collections.abc import Iterator
 from datetime import timedelta
 from pathlib import Path
+from statistics import median
 
 from benchmarks.group_builder import CREATOR, BenchGroup, add_ballots, format_voter_name, temporary_folder
-from benchmarks.measure import ROUNDS, Measurement, Timings, compare_timings
+from benchmarks.measure import ROUNDS, Measurement, Timings, compare_to_limit
 from commands.polls.selectors.finding import MAX_OPEN_POLLS
 from storage.session import UnitOfWork
 
@@ -33,7 +34,7 @@ async def _measure_digest() -> Measurement:
                 text = repr(await group.run_command(CREATOR, "/digest show"))
         await group.app.close()
     assert "Open 0?" in text
-    return compare_timings("digest.5000_members_s", timings, TARGET_SECONDS)
+    return compare_to_limit("digest.5000_members_s", median(timings.wall), "s", TARGET_SECONDS)
 
 
 async def make_busy_group(directory: Path) -> BenchGroup:

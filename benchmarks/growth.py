@@ -1,4 +1,4 @@
-"""Growth: everyday commands with many groups and a long history, a vote while a large poll opens, and reminders."""
+"""Growth: everyday commands with many groups and a long history, and a vote while a large poll opens."""
 
 from __future__ import annotations
 
@@ -6,10 +6,8 @@ import asyncio
 from collections.abc import Iterator
 from datetime import timedelta
 
-from adapters.console.gateway import CONSOLE_PLATFORM, RecordingGateway
 from benchmarks.group_builder import CREATOR, BenchGroup, format_voter_name, temporary_folder
-from benchmarks.measure import Measurement, Timings, compare_timings, compare_to_limit, get_cpu_seconds
-from bot.app.bootstrap import build_app
+from benchmarks.measure import Measurement, Timings, compare_to_limit
 from tests.support.database import growth
 
 MAX_GROWTH = 1.2
@@ -17,7 +15,6 @@ MAX_GROWTH = 1.2
 MEMBERS = 5_000
 MAX_WAIT_SECONDS = 0.2
 """The limit on a vote's latency while a poll opens for all members."""
-READERS = 500
 
 
 def run_benchmark() -> Iterator[Measurement]:
@@ -26,12 +23,11 @@ def run_benchmark() -> Iterator[Measurement]:
             small, large = asyncio.run(measure(directory))
         for name in ("vote", "inbox", "dashboard"):
             yield compare_to_limit(f"{subject}.{name}", large[name] / small[name], "times", MAX_GROWTH)
-    yield compare_timings(f"opening.{MEMBERS}_wait_s", asyncio.run(_measure_slowest_vote()), MAX_WAIT_SECONDS)
-    yield Measurement("daily.message_s", asyncio.run(_measure_daily_message()), "s")
+    yield compare_to_limit(f"opening.{MEMBERS}_wait_s", asyncio.run(_measure_slowest_vote()), "s", MAX_WAIT_SECONDS)
 
 
-async def _measure_slowest_vote() -> Timings:
-    """Time the slowest vote while a poll opens and its members' daily messages are scheduled."""
+async def _measure_slowest_vote() -> float:
+    """Return the seconds of the slowest vote while a poll opens and its members' daily messages are scheduled."""
     timings, opened = Timings(), False
     with temporary_folder() as directory:
         group = BenchGroup(directory, MEMBERS)
@@ -58,33 +54,4 @@ async def _measure_slowest_vote() -> Timings:
         opened = True
         await voting
         await group.app.close()
-    timings.wall, timings.cpu = [max(timings.wall)], [max(timings.cpu)]
-    return timings
-
-
-async def _measure_daily_message() -> float:
-    """Return the CPU seconds per daily message on the morning after five polls have opened."""
-    with temporary_folder() as directory:
-        group = BenchGroup(directory, READERS)
-        await group.app.close()
-        gateway = RecordingGateway()
-        group.app = build_app(
-            f"sqlite:///{group.path}",
-            {CONSOLE_PLATFORM: gateway},
-            clock=group.clock,
-            card_edit_interval=timedelta(0),
-            all_modules=True,
-        )
-        await group.populate()
-        for number in range(4):
-            await group.run_command(CREATOR, f'/poll open "And part {number}?" closes:"in 7 days"')
-        elapsed = 0.0
-        while len(gateway.pop_changed_messages()) < READERS:
-            due = await group.app.scheduler.find_next_due_time()
-            assert due is not None
-            group.clock.advance_to(due)
-            start = get_cpu_seconds()
-            await group.app.scheduler.run_until_idle()
-            elapsed = get_cpu_seconds() - start
-        await group.app.close()
-    return elapsed / READERS
+    return max(timings.wall)

@@ -2,27 +2,30 @@
 
 from __future__ import annotations
 
-import gc
+import asyncio
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import asdict
 from pathlib import Path
-from statistics import median
-from typing import Any
+from statistics import median, quantiles
+from typing import Any, TypeVar
 
 from bot.frozen import frozen
 
+R = TypeVar("R")
+
 ROUNDS = 5
+MAX_ANSWER_MS = 3000
+"""The time that Slack and Discord allow for the first answer to a command."""
 
 
 @frozen
 class Measurement:
     """One benchmark result.
 
-    `floor` is the baseline cost of the same work, or the target, in the same unit. A `ratio` above 1 is
-    better than the floor. It compares CPU time, since wall-clock time also measures the disk and other
-    programs. Both are None if there is nothing to compare with. The field names are keys in `bench.json`.
+    `floor` is the aim, in the same unit, and a `ratio` of 1 or more means that it is met. Both are None if there is
+    no aim. The field names are keys in `bench.json`.
     """
 
     name: str
@@ -49,12 +52,6 @@ class FaultCounts:
 
 
 ZERO_COUNTS = FaultCounts(0, 0, 0)
-
-
-def compare_rates(name: str, unit: str, actual: list[float], baseline: list[float]) -> Measurement:
-    """Compare operations per CPU second. The ratio is the median of the ratios of the rounds."""
-    ratios = [value / base for value, base in zip(actual, baseline, strict=True)]
-    return Measurement(name, median(actual), unit, median(baseline), median(ratios))
 
 
 def compare_to_limit(name: str, value: float, unit: str, limit: float) -> Measurement:
@@ -92,42 +89,19 @@ class Timings:
         self.cpu.append(get_cpu_seconds(self._pid) - cpu_start)
 
 
-def compare_timings(name: str, actual: Timings, baseline: Timings | float) -> Measurement:
-    """Compare the median duration of the rounds with a baseline, or with a target in seconds."""
-    if isinstance(baseline, Timings):
-        baseline_wall, baseline_cpu = median(baseline.wall), median(baseline.cpu)
-    else:
-        baseline_wall = baseline_cpu = baseline
-    return Measurement(name, median(actual.wall), "s", baseline_wall, baseline_cpu / median(actual.cpu))
+def summarize_latencies(name: str, seconds: Sequence[float]) -> list[Measurement]:
+    """Return the median and the 99th percentile. The latter must stay within the platforms' time for an answer."""
+    return [
+        Measurement(f"{name}.p50", median(seconds) * 1000, "ms"),
+        compare_to_limit(f"{name}.p99", quantiles(seconds, n=100)[98] * 1000, "ms", MAX_ANSWER_MS),
+    ]
 
 
-class Throughput:
-    """Operations per wall-clock second and per CPU second in each round. Other load affects only the former."""
+async def repeat_calls(client: Callable[[int], Awaitable[R]], calls: int, concurrency: int) -> list[R]:
+    """Call `client(number)` from `concurrency` numbered tasks until there are `calls` results."""
+    remaining = iter(range(calls))
 
-    def __init__(self, pid: int | None = None) -> None:
-        self.wall: list[float] = []
-        self.cpu: list[float] = []
-        self._pid = pid
+    async def run_client(number: int) -> list[R]:
+        return [await client(number) for _ in remaining]
 
-    @contextmanager
-    def measure(self, operations: int) -> Iterator[None]:
-        """Measure one round of the given number of operations."""
-        wall_start, cpu_start = time.perf_counter(), get_cpu_seconds(self._pid)
-        yield
-        self.wall.append(operations / (time.perf_counter() - wall_start))
-        self.cpu.append(operations / (get_cpu_seconds(self._pid) - cpu_start))
-
-
-def compare_throughput(name: str, unit: str, actual: Throughput, baseline: Throughput) -> Iterator[Measurement]:
-    """Yield the wall-clock rate, then the CPU rate. Both carry the CPU ratio."""
-    cpu_rate = compare_rates(f"{name}.processor", unit, actual.cpu, baseline.cpu)
-    yield Measurement(name, median(actual.wall), unit, median(baseline.wall), cpu_rate.ratio)
-    yield cpu_rate
-
-
-def time_call(function: Callable[[], object]) -> float:
-    """Return the seconds that a call takes, after collecting earlier garbage."""
-    gc.collect()
-    start = time.perf_counter()
-    function()
-    return time.perf_counter() - start
+    return [result for results in await asyncio.gather(*map(run_client, range(concurrency))) for result in results]

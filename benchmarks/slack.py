@@ -1,7 +1,7 @@
 """Latency and throughput of Slack commands over HTTP, against a Bolt app that only acknowledges.
 
-Both run as subprocesses. The commands are a vote and the inbox. The inbox is requested by an unknown user, by
-a member, and while a large group's digest is being built continuously.
+Both run as subprocesses. The commands are a vote and the inbox, which is also requested while a large group's
+digest is being built continuously.
 """
 
 from __future__ import annotations
@@ -11,15 +11,14 @@ import sys
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
-from statistics import median, quantiles
-from typing import TypeVar
+from statistics import median
 
 import sqlalchemy as sa
 from aiohttp import ClientError
 
 from benchmarks.digests import make_busy_group
 from benchmarks.group_builder import temporary_folder
-from benchmarks.measure import Measurement, Throughput, compare_throughput, compare_to_limit
+from benchmarks.measure import ROUNDS, Measurement, Timings, compare_to_limit, repeat_calls, summarize_latencies
 from benchmarks.slack_load import SlackLoad, create_voters
 from bot.addresses import AccountRef, ChannelRef
 from bot.ids import PersonId
@@ -31,9 +30,6 @@ from storage.session import UnitOfWork
 from tests.support.processes.instance import START_TIMEOUT_SECONDS, run_instance
 from tests.support.processes.program import get_free_port, make_environment
 
-R = TypeVar("R")
-
-ROUNDS = 5
 CALLS = 500
 CONCURRENCY = 50
 MAX_VOTE_COST = 12
@@ -57,57 +53,39 @@ async def _measure_requests(folder: Path) -> list[Measurement]:
     ):
         voters = await create_voters(slack, bot.url, SMALL_CHANNEL, CONCURRENCY)
 
-        async def request_inbox(user: str) -> float:
-            _, latency = await slack.run_command(bot.url, "inbox", user, SMALL_CHANNEL)
+        async def request_inbox(number: int) -> float:
+            _, latency = await slack.run_command(bot.url, "inbox", voters[number].user, SMALL_CHANNEL)
             return latency
 
         async def request_digests() -> None:
             while True:
                 await slack.run_command(bot.url, "digest show", COORDINATOR, LARGE_CHANNEL)
 
-        clients: dict[str, Callable[[int], Awaitable[object]]] = {
-            "baseline": lambda _: slack.send_command(baseline_url, "inbox", STRANGER, SMALL_CHANNEL),
-            "stranger": lambda number: request_inbox(f"{STRANGER}X{number}"),
-            "member": lambda number: request_inbox(voters[number].user),
-            "vote": lambda number: voters[number].vote(bot.url),
+        async def time_calls(client: Callable[[int], Awaitable[object]], timings: Timings) -> None:
+            with timings.measure():
+                await repeat_calls(client, CALLS, CONCURRENCY)
+
+        empty, votes = Timings(baseline_pid), Timings(bot.process.pid)
+        for _ in range(1 + ROUNDS):  # The first round warms up caches and connections.
+            await time_calls(lambda _: slack.send_command(baseline_url, "inbox", STRANGER, SMALL_CHANNEL), empty)
+            await time_calls(lambda number: voters[number].vote(bot.url), votes)
+
+        latencies = {
+            "one": await repeat_calls(request_inbox, CALLS, 1),
+            "fifty": await repeat_calls(request_inbox, CALLS, CONCURRENCY),
         }
-        rates = {name: Throughput(baseline_pid if name == "baseline" else bot.process.pid) for name in clients}
-        for client in clients.values():
-            await _repeat_calls(client, 4 * CONCURRENCY, CONCURRENCY)  # Warm up caches and connections.
-        for _ in range(ROUNDS):
-            for name, client in clients.items():
-                with rates[name].measure(CALLS):
-                    await _repeat_calls(client, CALLS, CONCURRENCY)
-
-        async def time_inboxes(concurrency: int) -> list[float]:
-            return await _repeat_calls(lambda number: request_inbox(voters[number].user), CALLS, concurrency)
-
-        latencies = {"one": await time_inboxes(1), "fifty": await time_inboxes(CONCURRENCY)}
         building = asyncio.create_task(request_digests())
-        latencies["fifty_digest"] = await time_inboxes(CONCURRENCY)
+        latencies["fifty_digest"] = await repeat_calls(request_inbox, CALLS, CONCURRENCY)
         building.cancel()
 
-    costs = [empty / vote for empty, vote in zip(rates["baseline"].cpu, rates["vote"].cpu, strict=True)]
+    costs = [vote / baseline for vote, baseline in zip(votes.cpu[1:], empty.cpu[1:], strict=True)]
     results = [
         compare_to_limit("slack.vote_cost", median(costs), "times", MAX_VOTE_COST),
-        *compare_throughput("slack.votes", "1/s", rates["vote"], rates["baseline"]),
-        *compare_throughput("slack.commands", "1/s", rates["stranger"], rates["baseline"]),
-        *compare_throughput("slack.commands_member", "1/s", rates["member"], rates["baseline"]),
+        Measurement("slack.votes", CALLS / median(votes.wall[1:]), "1/s"),
     ]
     for name, seconds in latencies.items():
-        results.append(Measurement(f"slack.ack.{name}.p50", median(seconds) * 1000, "ms"))
-        results.append(Measurement(f"slack.ack.{name}.p99", quantiles(seconds, n=100)[98] * 1000, "ms"))
+        results += summarize_latencies(f"slack.ack.{name}", seconds)
     return results
-
-
-async def _repeat_calls(client: Callable[[int], Awaitable[R]], calls: int, concurrency: int) -> list[R]:
-    """Call `client(number)` from `concurrency` numbered tasks until there are `calls` results."""
-    remaining = iter(range(calls))
-
-    async def run_client(number: int) -> list[R]:
-        return [await client(number) for _ in remaining]
-
-    return [result for results in await asyncio.gather(*map(run_client, range(concurrency))) for result in results]
 
 
 async def _prepare_database(folder: Path) -> None:

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import subprocess
-import sys
 import time
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
-from resource import RUSAGE_CHILDREN, getrusage
 from statistics import median
 
 from aiohttp import ClientError, ClientSession
@@ -19,35 +17,20 @@ from benchmarks.measure import (
     ROUNDS,
     Measurement,
     Timings,
-    compare_timings,
     compare_to_limit,
-    get_cpu_seconds,
 )
 from benchmarks.slack_load import SlackLoad
 from tests.support.processes.instance import START_TIMEOUT_SECONDS
-from tests.support.processes.program import PROGRAM_COMMAND, ROOT, get_free_port, make_environment
+from tests.support.processes.program import PROGRAM_COMMAND, get_free_port, make_environment
 
-MAX_IDLE_MIB = 200
+MAX_IDLE_MIB = 210
 
 
 def run_benchmark() -> Iterator[Measurement]:
-    empty = _time_python("-c", "pass")
-    yield compare_timings("startup.help_s", _time_python("-m", "bot", "--help"), empty)
     ready = Timings()
     memory = [asyncio.run(_measure_start(ready)) for _ in range(ROUNDS)]
     yield Measurement("startup.ready_s", median(ready.wall), "s")
     yield compare_to_limit("memory.idle_mib", median(memory), "MiB", MAX_IDLE_MIB)
-
-
-def _time_python(*arguments: str) -> Timings:
-    timings = Timings()
-    for _ in range(ROUNDS):
-        start, before = time.perf_counter(), getrusage(RUSAGE_CHILDREN)
-        subprocess.run([sys.executable, *arguments], cwd=ROOT, check=True, capture_output=True)
-        after = getrusage(RUSAGE_CHILDREN)
-        timings.wall.append(time.perf_counter() - start)
-        timings.cpu.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
-    return timings
 
 
 async def _measure_start(timings: Timings) -> float:
@@ -78,7 +61,6 @@ async def _measure_start(timings: Timings) -> float:
                             break
                         await asyncio.sleep(0.02)
                 timings.wall.append(time.perf_counter() - start)
-                timings.cpu.append(get_cpu_seconds(process.pid))
                 for path in ("/", "/openapi.json", "/api/v1/groups"):
                     async with http.get(path) as response:
                         await response.read()

@@ -38,10 +38,7 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
         hall, too_long = BenchGroup(tmp_path, PEOPLE), dict[str, int]()
 
         async def measure(limit: int, user: str, line: str) -> str:
-            """Run a command, and note whether it or one of its jobs exceeds `limit` thousand SQLite steps.
-
-            docs/speed.md gives the corresponding times.
-            """
+            """Run a command, and note whether it or one of its jobs exceeds `limit` thousand SQLite steps."""
             readings = [count()]
             reply = await hall.run_command(user, line)
             readings.append(count())
