@@ -20,7 +20,6 @@ from storage.account import change_notices, delivery_log
 from storage.audit import append_entry
 from storage.audit_kinds import MemberAudit
 from storage.charters import charters
-from storage.engine import outbox
 from storage.engine.outbox import JobType, format_id_subject
 from storage.groups import groups
 from storage.groups.tables import StakeholderGroup
@@ -95,8 +94,7 @@ def _announce_move(ctx: Context, member: Member, wanted: StakeholderGroup) -> No
     APPLY_MOVE_JOB.schedule(ctx.tx, member, due_at)
     seq = log_move(ctx, MemberAudit.MOVE_ANNOUNCED, member, wanted.name, member.participant_number)
     subject = f"{group.id}/{member.participant_number}"
-    for channel in groups.list_channel_addresses(ctx.tx, group.id):
-        outbox.enqueue_message(ctx.tx, MOVE_ANNOUNCED_MESSAGE, subject, channel, ctx.now)
+    groups.broadcast_message(ctx.tx, group.id, MOVE_ANNOUNCED_MESSAGE, subject, ctx.now)
     # Members who take part by email see no channel.
     text = Text(
         "The coordinator will move to another stakeholder group on {day}: {stakeholder}.",

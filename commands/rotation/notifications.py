@@ -28,7 +28,6 @@ from commands.rotation.domain.roster import Roster
 from commands.rotation.selectors.plans import get_meeting_title
 from commands.rotation.views import notices
 from storage.account import delivery_log, linking, notifications, reach
-from storage.engine import outbox
 from storage.groups import groups
 from storage.members import invitations, memberships, people
 from storage.rotation import rotations, turns
@@ -294,8 +293,7 @@ def render_holder_warnings(ctx: Context, numbers: Collection[ParticipantNumber])
 
 def _announce_handover(ctx: Context, turn: Turn) -> None:
     if turn.rotation.role == FACILITATOR_ROLE_NAME and turn.rotation.announces_handovers:
-        for channel in groups.list_channel_addresses(ctx.tx, turn.group_id):
-            outbox.enqueue_message(ctx.tx, HANDOVER_MESSAGE, turn.key, channel, ctx.now)
+        groups.broadcast_message(ctx.tx, turn.group_id, HANDOVER_MESSAGE, turn.key, ctx.now)
 
 
 def render_handover_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:

@@ -11,7 +11,6 @@ from bot.ids import ParticipantNumber
 from storage import audit
 from storage.audit_kinds import GroupAudit
 from storage.db.session import Session
-from storage.engine import outbox
 from storage.groups import groups
 
 MODULES_CHANGED_MESSAGE_KIND: Final = "modules changed"
@@ -45,8 +44,7 @@ def switch_modules(
         actor=actor,
         facts={"on": [*sorted(after - before)], "off": [*sorted(before - after)]},
     )
-    for channel in groups.list_channel_addresses(session, group_id):
-        outbox.enqueue_message(session, MODULES_CHANGED_MESSAGE_KIND, f"{group_id}/{entry_number}", channel, now)
+    groups.broadcast_message(session, group_id, MODULES_CHANGED_MESSAGE_KIND, f"{group_id}/{entry_number}", now)
 
 
 def select_records(group_column: Mapped[int], *conditions: sa.ColumnElement[bool]) -> sa.Select[int]:

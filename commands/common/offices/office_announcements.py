@@ -91,9 +91,8 @@ def announce_if_party(ctx: Context, member: Member, audit_seq: int) -> None:
         return
     disputes = procedures.list_pending_disputes(ctx.tx, member.group_id, ctx.now)
     if any(dispute.has_participant(member.participant_number) for dispute in disputes):
-        for address in groups.list_channel_addresses(ctx.tx, member.group_id):
-            subject = f"{member.group_id}/{audit_seq}"
-            outbox.enqueue_message(ctx.tx, PARTY_EXCLUDED_MESSAGE_KIND, subject, address, ctx.now)
+        subject = f"{member.group_id}/{audit_seq}"
+        groups.broadcast_message(ctx.tx, member.group_id, PARTY_EXCLUDED_MESSAGE_KIND, subject, ctx.now)
 
 
 def announce_change(ctx: Context, audit_seq: int) -> None:
@@ -141,5 +140,4 @@ def _enqueue_announcement(tx: UnitOfWork, group_id: int, entries: Sequence[int],
     if not entries:
         return
     subject = _make_announcement_subject(group_id, entries)
-    for address in groups.list_channel_addresses(tx, group_id):
-        outbox.enqueue_message(tx, OFFICE_CHANGE_MESSAGE_KIND, subject, address, not_before)
+    groups.broadcast_message(tx, group_id, OFFICE_CHANGE_MESSAGE_KIND, subject, not_before)

@@ -7,7 +7,6 @@ from bot.domain.members import GroupProfile, GroupStatus
 from commands.common.context import Context
 from commands.community.groups import notifications
 from commands.community.groups.services import holidays
-from storage.engine import outbox
 from storage.groups import groups
 
 
@@ -21,6 +20,5 @@ def send_holiday_reminder(ctx: Context, group: GroupProfile) -> None:
             and to_local_date(ctx.now, group.timezone) < days.first
         ):
             subject = f"{group.id}/{days.serialize()}"
-            for channel in groups.list_channel_addresses(ctx.tx, group.id):
-                outbox.enqueue_message(ctx.tx, notifications.HOLIDAY_REMINDER_MESSAGE, subject, channel, ctx.now)
+            groups.broadcast_message(ctx.tx, group.id, notifications.HOLIDAY_REMINDER_MESSAGE, subject, ctx.now)
     holidays.schedule_reminder(ctx, group)

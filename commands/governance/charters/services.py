@@ -29,7 +29,6 @@ from storage import audit
 from storage.audit_kinds import CharterAudit
 from storage.charters import charters
 from storage.charters.charters import StoredCharter
-from storage.engine import outbox
 from storage.groups import groups
 from storage.groups.modules import switch_modules
 from storage.polls import binding_polls, polls, voter_rolls
@@ -68,8 +67,7 @@ def adopt_without_vote(ctx: Context, proposed: Charter, overrides: tuple[Charter
     caller = ctx.membership.participant_number
     charters.propose_charter(ctx.tx, key, ctx.group.id, proposed, overrides, caller, ctx.now)
     _adopt_charter(ctx, key, caller, _make_facts(proposed, overrides))
-    for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
-        outbox.enqueue_message(ctx.tx, CHARTER_ADOPTED_MESSAGE_KIND, key, channel, ctx.now)
+    groups.broadcast_message(ctx.tx, ctx.group.id, CHARTER_ADOPTED_MESSAGE_KIND, key, ctx.now)
 
 
 def open_charter_poll(

@@ -70,8 +70,7 @@ def add_webhook(ctx: Context, url: str) -> tuple[Webhook, str]:
     tx.add(webhook)
     web.save_secret(tx, webhook.key, f"{url} {secret}")
     _log_change(ctx, WebhookAudit.ADDED, webhook)
-    for channel in groups.list_channel_addresses(tx, group.id):
-        outbox.enqueue_message(tx, notifications.WEBHOOK_ADDED_MESSAGE, webhook.key, channel, ctx.now)
+    groups.broadcast_message(tx, group.id, notifications.WEBHOOK_ADDED_MESSAGE, webhook.key, ctx.now)
     return webhook, secret
 
 

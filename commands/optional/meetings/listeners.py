@@ -41,14 +41,13 @@ def schedule_meeting_from_poll_result(ctx: Context, event: PollEnded) -> None:
     if scheduling_poll is None and "meetings" not in ctx.tx.get_group(event.group_id).modules:
         return
     if result.time.is_all_day:
-        for channel in groups.list_channel_addresses(ctx.tx, event.group_id):
-            outbox.enqueue_message(
-                ctx.tx,
-                notifications.ASK_START_TIME_MESSAGE_KIND,
-                f"{event.group_id}/{event.poll_key}",
-                channel,
-                ctx.now,
-            )
+        groups.broadcast_message(
+            ctx.tx,
+            event.group_id,
+            notifications.ASK_START_TIME_MESSAGE_KIND,
+            f"{event.group_id}/{event.poll_key}",
+            ctx.now,
+        )
         return
     details = get_meeting_details(ctx.tx, result.poll, result.time)
     meeting = scheduling.add_meeting(

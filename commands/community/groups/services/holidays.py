@@ -24,7 +24,6 @@ from commands.community.groups.views import configuration
 from storage.account import change_notices
 from storage.audit import append_entry
 from storage.audit_kinds import GroupAudit
-from storage.engine import outbox
 from storage.engine.outbox import JobType, format_id_subject
 from storage.groups import groups
 from storage.members import people
@@ -74,8 +73,7 @@ def set_holidays(ctx: Context, holidays: Breaks) -> HolidayUpdate:
 def _announce_holiday(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -> tuple[Block, ...]:
     """Tell the channels and the members without a chat, and warn of those who will not hear of it."""
     group = ctx.group
-    for channel in groups.list_channel_addresses(ctx.tx, group.id):
-        outbox.enqueue_message(ctx.tx, notifications.HOLIDAYS_CHANGED_MESSAGE, f"{group.id}/{seq}", channel, ctx.now)
+    groups.broadcast_message(ctx.tx, group.id, notifications.HOLIDAYS_CHANGED_MESSAGE, f"{group.id}/{seq}", ctx.now)
     today = to_local_date(ctx.now, group.timezone)
     is_soon = any((period.first - today).days <= SHORT_NOTICE_DAYS for period in days + selectors.list_holidays(ctx))
     policy = policies.URGENT_CHANGE if is_soon else policies.NOTICE

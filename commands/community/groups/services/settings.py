@@ -25,7 +25,6 @@ from storage.audit import append_entry
 from storage.audit_kinds import GroupAudit
 from storage.db.normalize import normalize_name
 from storage.digests import pinned_card
-from storage.engine import outbox
 from storage.groups import groups
 from storage.offices.seat_limits import SeatLimit, list_seat_limits, replace_seat_limits
 
@@ -227,8 +226,7 @@ def _update_public_page(ctx: Context, address: str, public_from: datetime | None
         _log_setting_change(ctx, "public", "yes" if public_from else "no")
         groups.get_group_row(tx, group.id).public_from = public_from
         groups.update_channel_public_listing(tx, group.id)
-        for channel in groups.list_channel_addresses(tx, group.id):
-            outbox.enqueue_message(tx, notifications.VISIBILITY_CHANGED_MESSAGE, group.key, channel, ctx.now)
+        groups.broadcast_message(tx, group.id, notifications.VISIBILITY_CHANGED_MESSAGE, group.key, ctx.now)
     if address != group.slug:
         _save_setting(ctx, "address", address)
         # A group keeps its earlier addresses, so old URLs redirect and no other group can take them.

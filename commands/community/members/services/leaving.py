@@ -97,8 +97,7 @@ def announce_voided_votes(ctx: Context, members: Sequence[Member], held: Sequenc
 
     if held:
         outbox.delete_untried_messages(ctx.tx, VOTES_VOIDED_MESSAGE, make_subject(held))
-    for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
-        outbox.enqueue_message(ctx.tx, VOTES_VOIDED_MESSAGE, make_subject(members), channel, ctx.now + delay)
+    groups.broadcast_message(ctx.tx, ctx.group.id, VOTES_VOIDED_MESSAGE, make_subject(members), ctx.now + delay)
 
 
 def plan_role_holder_removal(ctx: Context, role: PlatformUserGroup, mapped_role: Role) -> list[MembershipId]:

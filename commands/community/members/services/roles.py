@@ -17,7 +17,6 @@ from commands.community.members.notifications.announcements import COORDINATOR_A
 from commands.community.members.services import moves, records
 from storage import audit
 from storage.audit_kinds import MemberAudit
-from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships
 from storage.members.memberships import Member
@@ -82,6 +81,5 @@ def appoint_as_administrator(ctx: Context, member: Member, office: Office) -> No
         personal={"administrator": (ctx.generate_key(), ctx.request.platform_info.name or "?")},
     )
     subject = f"{ctx.group.id}/{seq}/{member.participant_number}"
-    for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
-        outbox.enqueue_message(ctx.tx, COORDINATOR_APPOINTED_MESSAGE, subject, channel, ctx.now)
+    groups.broadcast_message(ctx.tx, ctx.group.id, COORDINATOR_APPOINTED_MESSAGE, subject, ctx.now)
     ctx.emit_event(MembersChanged((member.participant_number,)))

@@ -115,8 +115,7 @@ def apply_request_event(
             _notify_party(ctx, side, party)
     if kind is LiaisonEventKind.RESPONDED and group_id != request.sender_group_id:
         delivery_log.schedule_email_only_notification_planning(tx, request.sender_group_id, ctx.now)
-        for channel in groups.list_channel_addresses(tx, request.sender_group_id):
-            outbox.enqueue_card(tx, RESPONSE_CARD_KIND, f"{side.key}/{event_id}", channel, ctx.now)
+        groups.broadcast_card(tx, request.sender_group_id, RESPONSE_CARD_KIND, f"{side.key}/{event_id}", ctx.now)
     _schedule_follow_up(ctx, side)
 
 
@@ -159,8 +158,7 @@ def offer_to_related_groups(ctx: Context, side: LiaisonSide) -> None:
     for group_id in others:
         add_group_as_request_party(ctx, side.request_id, group_id, request.sender_group_id)
     for group_id in (request.sender_group_id, *others):
-        for channel in groups.list_channel_addresses(tx, group_id):
-            outbox.enqueue_card(tx, OPEN_REQUEST_OFFER_CARD_KIND, side.key, channel, ctx.now)
+        groups.broadcast_card(tx, group_id, OPEN_REQUEST_OFFER_CARD_KIND, side.key, ctx.now)
         delivery_log.schedule_email_only_notification_planning(tx, group_id, ctx.now)
 
 

@@ -25,7 +25,6 @@ from commands.optional.meetings.services import start_times
 from storage import audit
 from storage.account import delivery_log
 from storage.db.short_ids import allocate_number
-from storage.engine import outbox
 from storage.engine.outbox import JobType
 from storage.groups import groups
 from storage.members import people
@@ -118,8 +117,7 @@ def make_audit_facts(meeting: Meeting) -> dict[str, AuditValue]:
 def announce_meeting_if_due(ctx: Context, meeting: Meeting) -> Meeting:
     """Post the meeting's card if it starts within a week, schedule its jobs, and return it."""
     if not meeting.is_agenda_posted and meeting.starts_at - timing.ANNOUNCEMENT_LEAD_TIME <= ctx.now:
-        for channel in groups.list_channel_addresses(ctx.tx, meeting.group_id):
-            outbox.enqueue_card(ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, channel, ctx.now)
+        groups.broadcast_card(ctx.tx, meeting.group_id, meetings.MEETING_CARD_KIND, meeting.key, ctx.now)
         meeting.is_agenda_posted = True
         meetings.mark_changed(ctx.tx, meeting, ctx.now)
     return schedule_meeting_jobs(ctx, meeting)

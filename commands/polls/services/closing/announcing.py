@@ -82,8 +82,7 @@ def announce_changed_outcome(ctx: Context, poll: Poll) -> None:
     poll.posting.result_message_subject = subject
     delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)
     _notify_proposer_and_roll(ctx.tx, poll, ctx.now)
-    for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_message(ctx.tx, RESULT_MESSAGE_KIND, subject, channel, ctx.now)
+    groups.broadcast_message(ctx.tx, poll.group_id, RESULT_MESSAGE_KIND, subject, ctx.now)
 
 
 def publish_chosen_time(ctx: Context, poll: Poll) -> None:

@@ -67,5 +67,4 @@ def restore_lost_time(ctx: Context, poll: Poll) -> None:
         return
     facts = move_deadline(ctx, poll, calendar.add(max(ctx.now, poll.closes_at), lost), adds_voting_time=False)
     log_poll_event(ctx, poll, PollAudit.TIME_RESTORED, None, facts, change=PollChangeKind.TIME_RESTORED)
-    for channel in groups.list_channel_addresses(tx, poll.group_id):
-        outbox.enqueue_message(tx, NEW_DEADLINE_MESSAGE_KIND, poll.key, channel, ctx.now)
+    groups.broadcast_message(tx, poll.group_id, NEW_DEADLINE_MESSAGE_KIND, poll.key, ctx.now)

@@ -85,8 +85,7 @@ def draw_automatically(ctx: Context, poll: Poll, tie: PollTie) -> None:
 
 def _post_draw_card(ctx: Context, poll: Poll) -> None:
     """Queue the message about a poll's draw for every channel of its group."""
-    for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_card(ctx.tx, DRAW_MESSAGE_KIND, poll.key, channel, ctx.now)
+    groups.broadcast_card(ctx.tx, poll.group_id, DRAW_MESSAGE_KIND, poll.key, ctx.now)
 
 
 def _announce_sources(ctx: Context, poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> None:

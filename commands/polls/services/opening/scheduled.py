@@ -102,5 +102,4 @@ def cancel_unopenable_poll(ctx: Context, poll: Poll, kind: PollChangeKind) -> No
     seq = _cancel_scheduled(ctx, poll, PollAudit.OPENING_FAILED, kind)
     if poll_series.find_recurrence(ctx.tx, poll.id):
         _notify_of_series_end(ctx, poll, seq, serialize_text(format_series_not_opened(poll)))
-    for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_card(ctx.tx, POLL_CARD_KIND, poll.key, channel, ctx.now)
+    groups.broadcast_card(ctx.tx, poll.group_id, POLL_CARD_KIND, poll.key, ctx.now)
