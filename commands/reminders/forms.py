@@ -15,6 +15,7 @@ from bot.rendering.truncation import truncate_text
 from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.common.delivery.forecast import warn_of_unreached_members
+from commands.common.forms import pass_entity
 from commands.reminders import views
 from commands.reminders.commands import AudienceKeyword
 from storage.reminders import Reminder
@@ -41,11 +42,9 @@ def customize_add_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -
     return _customize_audience_field(ctx, form).map_fields(customize_field)
 
 
-def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("reminder")
+def customize_edit_form(ctx: Context, reminder: Reminder, arguments: Mapping[str, Any], form: Form) -> Form:
     """Show the reminder's current values, and the fields of a series only if it repeats."""
-    reminder: Reminder | None = arguments.get("reminder")
-    if reminder is None:
-        return form
     form = _customize_audience_field(ctx, form).with_initial_values({"text": reminder.text})
     if reminder.series is not None:
         form = form.update_field("when", blank_label=Text("Only once, if you pick a date"))

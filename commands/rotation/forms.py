@@ -18,6 +18,7 @@ from bot.framework.series import add_series_subtitle
 from bot.i18n import Plural, ShortDay, StakeholderName, Text, join_and
 from bot.rendering.phrases import join_with_overflow_count
 from commands.common.context import Context
+from commands.common.forms import pass_entity
 from commands.rotation.commands import PLATFORM_ROLE_FIELD_LABEL, CreateRotation
 from commands.rotation.domain.confirmation import get_notice_start
 from commands.rotation.domain.role_input import EVERY_MEETING, FACILITATOR_ROLE_NAME
@@ -31,7 +32,7 @@ from storage.polls import voter_rolls
 from storage.rotation import pools
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import TurnStatus
+from storage.rotation.turns import Turn, TurnStatus
 
 EVERYONE_CHOICE = "everyone"
 
@@ -123,11 +124,9 @@ def _add_preview(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form
     )
 
 
-def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("rotation")
+def customize_edit_form(ctx: Context, rotation: Rotation, arguments: Mapping[str, Any], form: Form) -> Form:
     """Show a rotation's schedule above the form, and its other settings in a full form."""
-    rotation = arguments.get("rotation")
-    if rotation is None:
-        return form
     form = add_series_subtitle(form, rotation.series, ctx.now, ctx.group.timezone)
     if rotation.follows_meetings:
         form = replace(form, subtitle=plans.describe_schedule(ctx, rotation))
@@ -155,11 +154,9 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     )
 
 
-def customize_swap_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("turn")
+def customize_swap_form(ctx: Context, turn: Turn, arguments: Mapping[str, Any], form: Form) -> Form:
     """Offer only the members who can take the turn, with their own next turn if it is a swap."""
-    turn = arguments.get("turn")
-    if turn is None:
-        return form
     available = list_members_available_for_turn(ctx, turn)
     names = {member.name for member in available if member.is_taking_part}
     form = form.limit_people("who", names)
@@ -183,11 +180,9 @@ def customize_swap_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     return form.map_fields(customize_field)
 
 
-def customize_override_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("turn")
+def customize_override_form(ctx: Context, turn: Turn, arguments: Mapping[str, Any], form: Form) -> Form:
     """Offer only the members who can take the turn, and only its holders to be replaced."""
-    turn = arguments.get("turn")
-    if turn is None:
-        return form
     names = {member.name for member in list_members_available_for_turn(ctx, turn)}
     form = form.limit_people("who", {*names, "nobody"})
     return form.limit_people("replaces", {holder.participant.name for holder in turn.holders})

@@ -16,6 +16,7 @@ from bot.parse.tokenizer import parse_short_id_with_item
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import join_with_overflow_count
 from commands.common.context import Context
+from commands.common.forms import pass_entity
 from commands.governance.decisions import permissions
 from commands.governance.decisions.domain.outcomes import APPEAL_RULING_LABELS, find_designation_by_name
 from commands.governance.decisions.domain.progress import (
@@ -44,11 +45,9 @@ REMAINING_ITEMS_KEYWORD: Final = Text("others")
 _MAX_QUOTED_LENGTH: Final = 200
 
 
-def customize_determination_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_determination_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Adapt the form for determining an outcome to the poll's items, votes and designations."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     if poll.item_count:
         return _make_multipart_determination_form(ctx, poll, form)
     if not determination.collect_evidence(ctx.tx, poll).voted_count:

@@ -12,6 +12,7 @@ from bot.framework.quotas import require_remaining_quota
 from bot.i18n import Text, verbatim_text
 from bot.rendering.phrases import format_participant, join_lines
 from commands.common.context import Context
+from commands.common.forms import pass_entity
 from commands.governance.objections import domain, permissions
 from commands.governance.objections.commands import MAX_ORGANIZATION_LENGTH
 from commands.governance.objections.services import anonymous, raising
@@ -28,15 +29,13 @@ MAX_COMMENTS_IN_BULK_RESPONSE_MENU = 25
 """Maximum number of other comments offered for the same response, which is Discord's menu limit."""
 
 
-def customize_objection_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_objection_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Adapt the objection form to the poll, and prefill it with the caller's earlier text.
 
     Raises:
         CommandError: The caller cannot object or comment. This spares them writing a text that would be rejected.
     """
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     if domain.is_comment_requested(poll, arguments.get("kind")):
         return _make_comment_form(ctx, poll, form)
 
@@ -179,10 +178,10 @@ def _make_bulk_response_form(ctx: Context, comment: Objection, form: Form) -> Fo
     )
 
 
-def customize_reply_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("objection")
+def customize_reply_form(ctx: Context, comment: Objection, arguments: Mapping[str, Any], form: Form) -> Form:
     """Quote the comment that is being replied to. A web page shows it anyway."""
-    comment: Objection | None = arguments.get("objection")
-    if comment is None or ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
+    if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
         return form
     return replace(form, subtitle=discussion.format_comment(comment))
 

@@ -10,17 +10,16 @@ from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.i18n import LazyText, Text, verbatim_text
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
+from commands.common.forms import pass_entity
 from commands.integrations.email_replies import selectors, views
 from commands.integrations.email_replies.commands import MAX_REPLY_LENGTH, ReplySubmissionChoice
 from commands.polls.views.email_votes import format_email_choice, list_email_vote_choices
 from storage.polls.polls import Poll
 
 
-def customize_reply_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_reply_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Build the form that shows an email's text, even if a link supplied it, and the ways to submit it."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     choices = tuple(Suggestion(choice, format_email_choice(poll, choice)) for choice in list_email_vote_choices(poll))
     hint: LazyText = Text("You replied by email, but your vote has not been counted yet.")
     if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:

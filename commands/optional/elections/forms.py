@@ -10,6 +10,7 @@ from bot.contracts.interactions import Form
 from bot.dates.timezones import end_of_day
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
+from commands.common.forms import pass_entity
 from commands.optional.elections import permissions, selectors, views
 from commands.optional.elections.commands import OpenElection
 from commands.optional.elections.services.new_election import DEFAULT_NOMINATION_DAYS
@@ -40,11 +41,9 @@ def prefill_election_form(ctx: Context, arguments: Mapping[str, Any], form: Form
     )
 
 
-def customize_candidacy_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_candidacy_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Fill in the caller's earlier statement, or ask for a reason if they have named somebody else."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     form = replace(form, subtitle=verbatim_text(poll.question))
     if arguments.get("other") or any(field.name == "who" and (field.value or field.error) for field in form.fields):
         label = Text("Reason for the nomination")

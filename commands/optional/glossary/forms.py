@@ -9,6 +9,7 @@ from typing import Any
 from bot.contracts.interactions import Form
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
+from commands.common.forms import pass_entity
 from storage.optional.glossary import GlossaryEntry
 
 
@@ -22,10 +23,8 @@ def customize_add_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -
     return form
 
 
-def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("term")
+def customize_edit_form(ctx: Context, entry: GlossaryEntry, arguments: Mapping[str, Any], form: Form) -> Form:
     """Prefill the form with the current meaning of the term."""
-    entry: GlossaryEntry | None = arguments.get("term")
-    if entry is None:
-        return form
     form = form.with_initial_values({"meaning": entry.definition, "link": entry.link})
     return replace(form, subtitle=verbatim_text(entry.term))

@@ -9,17 +9,16 @@ from typing import Any
 from bot.contracts.interactions import Form
 from bot.i18n import Text
 from commands.common.context import Context
+from commands.common.forms import pass_entity
 from commands.optional.letters import permissions
 from commands.polls.views import versions
 from storage.members import memberships
 from storage.polls.polls import Poll
 
 
-def customize_signature_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_signature_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Build the form for signing, after checking that the letter is open and the caller saw its current text."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     permissions.require_can_sign(ctx, poll)
     permissions.require_current_text(poll, arguments.get("hash", ""))
     if ctx.membership_or_none is not None and (member := memberships.find_member(ctx.tx, ctx.membership.id)):

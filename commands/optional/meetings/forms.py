@@ -13,6 +13,7 @@ from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.series import add_series_subtitle
 from bot.i18n import Text
 from commands.common.context import Context
+from commands.common.forms import pass_entity
 from commands.optional.meetings import permissions
 from commands.optional.meetings.commands import EditAgendaItem
 from commands.optional.meetings.selectors import agenda, minutes
@@ -24,39 +25,33 @@ MAX_NOTES_IN_STRIKE_MENU: Final = 25
 """The number of most recent notes that the menu offers."""
 
 
-def prefill_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("meeting")
+def prefill_edit_form(ctx: Context, meeting: Meeting, arguments: Mapping[str, Any], form: Form) -> Form:
     """Prefill the edit form with the meeting's current time, title, link and duration."""
-    meeting: Meeting | None = arguments.get("meeting")
-    if meeting is None:
-        return form
     starts = meeting.starts_at.astimezone(get_timezone(ctx.locale.timezone))
     values = {"when": f"{starts:%Y-%m-%d %H:%M}", "about": meeting.title, "link": meeting.link}
     return form.with_initial_values({**values, "duration": str(meeting.duration_minutes)})
 
 
-def customize_series_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("meeting")
+def customize_series_form(ctx: Context, meeting: Meeting, arguments: Mapping[str, Any], form: Form) -> Form:
     """Show the meeting's current series above the form."""
-    meeting: Meeting | None = arguments.get("meeting")
-    if meeting is None or meeting.series is None:
+    if meeting.series is None:
         return form
     return add_series_subtitle(form, meeting.series, ctx.now, ctx.group.timezone)
 
 
-def customize_cancel_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("meeting")
+def customize_cancel_form(ctx: Context, meeting: Meeting, arguments: Mapping[str, Any], form: Form) -> Form:
     """Name the meeting on the form, and offer to cancel later ones only if it recurs."""
-    meeting: Meeting | None = arguments.get("meeting")
-    if meeting is None:
-        return form
     has_later = meeting.series is not None and meeting.state != MeetingStatus.ENDED
     fields = tuple(field for field in form.fields if has_later or field.name == "reason")
     return replace(form, fields=fields, subtitle=confirmations.format_cancel_question(meeting, ctx.group.name))
 
 
-def customize_agenda_item_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("meeting")
+def customize_agenda_item_form(ctx: Context, meeting: Meeting, arguments: Mapping[str, Any], form: Form) -> Form:
     """Offer the items that the caller may change. An edit first asks which, and then shows its values."""
-    meeting: Meeting | None = arguments.get("meeting")
-    if meeting is None:
-        return form
     can_manage = permissions.can_manage_meeting(ctx, meeting)
     items = {
         str(number): item

@@ -19,6 +19,7 @@ from bot.framework.series import add_series_subtitle
 from bot.i18n import Text, join_and, to_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
+from commands.common.forms import pass_entity
 from commands.polls.commands.editing import EditPoll
 from commands.polls.domain.details import is_quick_poll
 from commands.polls.permissions.editing import require_can_edit_series
@@ -37,11 +38,9 @@ from storage.polls import ties, voter_rolls
 from storage.polls.polls import Poll
 
 
-def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_edit_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Prefill the edit form with the poll's current texts and, if it has its own, its options."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     form = _add_version(form, arguments.get("version") or poll.version_number)
     form = form.update_field("reason", label=Text("Note to voters"))
     if form.is_full and arguments.get("confirmed"):
@@ -100,11 +99,9 @@ def _add_version(form: Form, number: int) -> Form:
     return replace(form, hidden_values=(*form.hidden_values, ("version", str(number))))
 
 
-def customize_start_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_start_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Fill in the default deadline, and say who will be notified."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     # Rounding up leaves time to submit the form, if the charter's minimum period is also its default.
     closes_at = (get_default_deadline(ctx, poll) + timedelta(minutes=90)).replace(minute=0, second=0, microsecond=0)
     voter_ids = voter_rolls.list_current_voter_person_ids(ctx.tx, poll.group_id)
@@ -118,11 +115,9 @@ def customize_start_form(ctx: Context, arguments: Mapping[str, Any], form: Form)
     return _add_version(form, arguments.get("version") or poll.version_number)
 
 
-def customize_removal_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_removal_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Offer the poll's options in a menu."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     choices = tuple(
         Suggestion(format_option_key(index), labels.format_option(label)) for index, label in enumerate(poll.options)
     )
@@ -131,30 +126,24 @@ def customize_removal_form(ctx: Context, arguments: Mapping[str, Any], form: For
     return versions.add_text_digest_to_form(form, poll)
 
 
-def customize_hiding_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_hiding_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Offer the most recently added of the options that the caller may hide."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     options = list_hideable_options(ctx, poll)[-MAX_MENU_OPTIONS:]
     choices = tuple(Suggestion(option.key, labels.format_option(option.label)) for option in options)
     return form.update_field("option", field_type=FieldType.SELECT, choices=choices, value="")
 
 
-def customize_series_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_series_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Show the poll's current series above the form."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     recurrence = require_can_edit_series(ctx, poll)
     return add_series_subtitle(form, recurrence.series, ctx.now, recurrence.timezone)
 
 
-def customize_reassign_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_reassign_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Offer only the other facilitators who are neutral in the poll."""
-    poll = arguments.get("poll")
-    if poll is None:
-        return form
     neutrality = Neutrality(ctx.tx, [poll])
     names = {
         member.name
@@ -166,11 +155,9 @@ def customize_reassign_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
     return form.limit_people("who", names)
 
 
-def customize_time_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+@pass_entity("poll")
+def customize_time_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
     """Offer the poll's times in a menu. Its values are the times, because an edit could renumber them."""
-    poll: Poll | None = arguments.get("poll")
-    if poll is None:
-        return form
     if poll.has_event:
         form = replace(form, title=Text("Change time"), submit_label=Text("Change time"))
     choices = tuple(Suggestion(option, labels.format_option(option)) for option in poll.options)
