@@ -16,8 +16,7 @@ from storage.rotation.rotations import Rotation
 
 def replan_group(ctx: Context, rotation: Rotation) -> None:
     """Replan all rotations of a rotation's group, which offers, starts and finishes the turns that are due."""
-    people.lock_group(ctx.tx, rotation.group_id)
-    ctx.tx.refresh(rotation)  # It may have been edited before the lock was granted.
+    people.lock_group_and_refresh(ctx.tx, rotation.group_id, rotation)
     planning.replan_turns(ctx, rotation.group_id, make_roster(turns.list_unfinished(ctx.tx, rotation.group_id)))
 
 

@@ -9,6 +9,7 @@ from bot.framework.member_events import MemberDeactivated, ProfileReported
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.common.delivery import mentions
+from commands.common.lookups import get_group_of_job
 from commands.community.account import jobs, listeners, resources
 from commands.community.account.handlers import help_pages, inbox, settings
 from commands.community.account.notifications import daily_message, inbox_items, mention_posts
@@ -35,7 +36,7 @@ feature = Feature[UnitOfWork](
         ),
         EntityLookup(
             "channels",
-            delivery.get_group_from_job_subject,
+            get_group_of_job,
             format_id=lambda group: str(group.id),
         ),
     ),

@@ -11,6 +11,7 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.common import stakeholder_moves
 from commands.common.delivery import invitees
+from commands.common.lookups import get_group_of_job
 from commands.common.offices import office_announcements
 from commands.community.members import commands, jobs, listeners, permissions, selectors, summaries
 from commands.community.members.handlers import (
@@ -74,7 +75,7 @@ feature = Feature[UnitOfWork](
         ),
         EntityLookup(
             commands.INVITATION_JOB_GROUP_ENTITY,
-            selectors.get_group_for_invitation_job,
+            get_group_of_job,
             format_id=lambda group: str(group.id),
         ),
         EntityLookup(

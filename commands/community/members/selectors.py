@@ -8,7 +8,7 @@ from datetime import datetime
 from bot.contracts.interactions import PlatformUserGroup, Suggestion, SystemActor, UserGroupLookupFailure
 from bot.domain.delivery_log import DeliveryReason
 from bot.domain.disclosures import DisclosureQuestion
-from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, GroupProfile, Role
+from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, Role
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, not_found_error
 from bot.framework.buttons import undo_expired_error
 from bot.framework.feature import SuggestionFilter
@@ -318,11 +318,6 @@ def suggest_stakeholders(ctx: Context, text: str, is_eligible: SuggestionFilter)
         if normalize_name(text) in stakeholder.normalized_name and is_eligible(stakeholder)
     )
     return [Suggestion(stakeholder.name, format_stakeholder(stakeholder.name)) for stakeholder in matches]
-
-
-def get_group_for_invitation_job(ctx: Context, text: str, *, is_key: bool) -> GroupProfile:
-    """Return the group whose id is the subject of an invitation job."""
-    return people.get_group(ctx.tx, int(text))
 
 
 def get_member_for_move_job(ctx: Context, text: str, *, is_key: bool) -> Member:

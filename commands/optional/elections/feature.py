@@ -10,6 +10,7 @@ from bot.framework.hooks import ButtonSlot
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
+from commands.common.lookups import get_group_of_job
 from commands.optional.elections import (
     commands,
     handlers,
@@ -18,7 +19,6 @@ from commands.optional.elections import (
     notifications,
     permissions,
     resources,
-    selectors,
     summaries,
 )
 from commands.optional.elections.services import vacancies
@@ -47,7 +47,7 @@ feature = Feature[UnitOfWork](
     entity_lookups=(
         EntityLookup(
             commands.ELECTION_JOB_GROUP_ENTITY_TYPE,
-            selectors.get_group_by_id,
+            get_group_of_job,
             format_id=lambda group: str(group.id),
             related_details={"poll": summaries.render_election_details},
         ),

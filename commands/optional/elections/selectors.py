@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.domain.members import GroupProfile
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from storage.members import memberships, people
+from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import Candidate, CandidateStatus, Election
 from storage.polls.polls import Poll
@@ -66,8 +65,3 @@ def list_winners_who_vacated_seat(
 def is_poll_open_or_offering_caller_a_seat(ctx: Context, poll: Poll) -> bool:
     """Return whether a poll is worth suggesting: it is open, or has a vacant seat on offer to the caller."""
     return poll.ended_at is None or find_own_seat_offer(ctx, poll) is not None
-
-
-def get_group_by_id(ctx: Context, text: str, *, is_key: bool) -> GroupProfile:
-    """Return the group that an election job names by its id."""
-    return people.get_group(ctx.tx, int(text))

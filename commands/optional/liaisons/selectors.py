@@ -45,9 +45,7 @@ def get_request(ctx: Context, text: str, *, is_key: bool) -> LiaisonSide:
     tx = ctx.tx
     if ctx.request.actor is SystemActor.SCHEDULER:
         if side := liaisons.find_sender_side(tx, text):
-            people.lock_group(tx, side.request.sender_group_id)
-            tx.refresh(side)
-            tx.refresh(side.request)
+            people.lock_group_and_refresh(tx, side.request.sender_group_id, side, side.request)
     elif is_key:
         side = liaisons.find_by_key(tx, ctx.group.id, text)
     else:

@@ -18,8 +18,7 @@ def run_due_meeting_transition(ctx: Context, meeting: Meeting) -> None:
     Nothing happens if no step is due or the group is closed. After downtime, the missed steps run in order.
     """
     tx = ctx.tx
-    people.lock_group(tx, meeting.group_id)
-    tx.refresh(meeting)  # The meeting may have changed while this job waited for the lock.
+    people.lock_group_and_refresh(tx, meeting.group_id, meeting)
     group = people.get_group(tx, meeting.group_id)
     due = timing.find_next_status_transition_time(meeting)
     if due is None or due > ctx.now or group.status is GroupStatus.CLOSED:

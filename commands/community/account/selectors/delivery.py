@@ -7,7 +7,6 @@ from dataclasses import replace
 from typing import Final
 
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, NotificationKind
-from bot.domain.members import GroupProfile
 from bot.domain.notifications import MemberState, NotificationSchedule
 from bot.errors import CommandError, not_found_error
 from bot.i18n import LazyText, Text
@@ -56,11 +55,6 @@ def get_locked_notification_settings(ctx: Context, subject: str, *, is_key: bool
     if settings is None:
         raise not_found_error(Text("That person was not found."))
     return settings
-
-
-def get_group_from_job_subject(ctx: Context, subject: str, *, is_key: bool) -> GroupProfile:
-    """Return the group whose id is the subject of a job."""
-    return people.get_group(ctx.tx, int(subject))
 
 
 def describe_own_states(ctx: Context) -> list[LazyText]:

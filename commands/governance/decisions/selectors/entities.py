@@ -61,9 +61,7 @@ def get_decision(ctx: Context, raw: str, *, is_key: bool) -> Decision:
     if decision is None or not (is_job or decision.group_id == ctx.group.id):
         raise not_found_error(Text("That decision was not found in this group."))
     if is_job:
-        people.lock_group(ctx.tx, decision.group_id)
-        ctx.tx.refresh(decision)
-        ctx.tx.refresh(decision.poll)
+        people.lock_group_and_refresh(ctx.tx, decision.group_id, decision, decision.poll)
     return decision
 
 
