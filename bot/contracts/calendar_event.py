@@ -29,8 +29,6 @@ class CalendarEvent:
     """None for a point in time, such as a deadline."""
     is_all_day: bool = False
     """Whether it lasts from the day of `starts_at` to that of `ends_at`, both in UTC and included."""
-    description: LazyText | None = None
-    """The event's longer text, or None if it has only a title."""
     is_canceled: bool = False
     attendee_names: tuple[str, ...] = ()
     """The names of the people concerned. Empty means everyone."""

@@ -168,9 +168,6 @@ class CallerOperations(Protocol):
     def get_last_audit_entry_time(self, group: GroupProfile) -> datetime:
         """Return the time of a group's last audit entry. No later entry may have an earlier time."""
 
-    def get_or_create_person(self, account: AccountRef, name: str, now: datetime) -> PersonId:
-        """Return the id of the person who owns an account, creating the person with `name` if it is new."""
-
     def list_channels(self, group_id: int) -> list[tuple[ChannelRef, str]]:
         """List the address and name of each of a group's channels. A name may be empty."""
 

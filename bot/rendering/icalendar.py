@@ -16,7 +16,7 @@ from icalendar import Calendar, Event, vText
 
 from bot.contracts.calendar_event import CalendarEvent
 from bot.contracts.interactions import UserLocale
-from bot.i18n import LazyText, Text, join_and
+from bot.i18n import Text, join_and
 from bot.rendering.formatter import format_plain_text, sanitize_text
 
 _PRODUCT_ID: Final = "-//Convenor//Working groups//EN"
@@ -70,11 +70,10 @@ def _make_component(event: CalendarEvent, locale: UserLocale, group_url: str) ->
         if event.ends_at is not None:
             component.add("dtend", event.ends_at.astimezone(UTC))
     component.add("summary", format_plain_text(event.title, locale))
-    lines = [
-        format_plain_text(message, locale)
-        for message in (event.description, _describe_people(event))
-        if message is not None
-    ]
+    lines = []
+    if event.attendee_names:  # ATTENDEE would need addresses, and sends invitations.
+        people = Text("People involved: {people}.", people=join_and(*event.attendee_names))
+        lines.append(format_plain_text(people, locale))
     if group_url and event.short_id:
         url = f"{group_url}/{event.short_id}"
         component.add("url", url)
@@ -87,8 +86,3 @@ def _make_component(event: CalendarEvent, locale: UserLocale, group_url: str) ->
     if event.location:
         component.add("location", vText(sanitize_text(event.location)))
     return component
-
-
-def _describe_people(event: CalendarEvent) -> LazyText | None:
-    """Name the people concerned in a sentence. ATTENDEE would need addresses, and sends invitations."""
-    return Text("People involved: {people}.", people=join_and(*event.attendee_names)) if event.attendee_names else None

@@ -64,13 +64,12 @@ def test_turn_has_end_time_and_names_assignees() -> None:
         render_and_parse(
             make_event(
                 ends_at=NOW + timedelta(days=7, hours=1),
-                description=Text("Facilitator"),
                 attendee_names=("Zoé; Müller, 子", 'An "Other"'),
             )
         )
     )
     assert component.decoded("DTEND") - component.decoded("DTSTART") == timedelta(hours=1)
-    assert component["DESCRIPTION"] == 'Facilitator\nPeople involved: Zoé; Müller, 子 and An "Other".'
+    assert component["DESCRIPTION"] == 'People involved: Zoé; Müller, 子 and An "Other".'
     assert "ATTENDEE" not in component
 
 
