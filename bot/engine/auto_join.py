@@ -18,9 +18,7 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import (
     GROUP_PARAM,
     JOIN_SECRET_ARGUMENT,
-    NEEDS_REVIEW_FLAG,
     NEXT_DRAFT_ARGUMENT,
-    OPEN_FORM_FLAG,
 )
 from bot.i18n import Text
 from bot.parse.parser import PreparedCommand
@@ -72,9 +70,6 @@ def _make_draft(ctx: CommandContext[T], prepared: PreparedCommand[T], error: Mem
     for name in drafts.list_secret_param_names(prepared.signature) & prepared.raw_arguments.keys():
         arguments[name] = "" if error.has_secret_argument else prepared.raw_arguments[name]
     arguments[GROUP_PARAM] = f"{ENTITY_KEY_PREFIX}{ctx.group.id}"
-    if not prepared.is_unambiguous:
-        arguments[NEEDS_REVIEW_FLAG] = "yes"
-    if prepared.is_form_requested:
-        arguments[OPEN_FORM_FLAG] = "yes"
+    arguments |= prepared.draft_flags
     saved_at = max(ctx.now, error.keep_command_until or ctx.now)
     return Draft(ctx.account, prepared.signature.path, arguments, saved_at)

@@ -15,8 +15,8 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
@@ -98,35 +98,35 @@ class Engine(Generic[T]):
 
     async def handle(self, request: Request) -> Response:
         """Answer a request. It never raises: every error becomes a reply."""
-        with self._trace(request) as span:
-            async with self.user_queue.acquire(request.actor):
-                response: Response
-                try:
-                    if request.path == CANCEL_CONFIRMATION_PATH:
-                        locale = await self.get_locale(request)
-                        response = Reply((Paragraph(Text("Nothing was changed.")),), locale=locale)
-                    elif key := find_live_check_key(request):
-                        require_valid_input(request)
-                        response = await answer_live_check(request, key, self.store, self._clock.now())
-                    else:
-                        prepared = await self.parse_request(request)
-                        span.fields["command"] = prepared.signature.path
-                        response = await self.run_command(prepared)
-                except Exception as error:  # noqa: BLE001 - an error must end only this request
-                    response = await self._report_error(error, request, request.path)
-            span.outcome = _get_outcome(response)
-            return response
 
-    @contextmanager
-    def _trace(self, request: Request) -> Iterator[Span]:
+        async def respond(span: Span) -> Response:
+            if request.path == CANCEL_CONFIRMATION_PATH:
+                return Reply((Paragraph(Text("Nothing was changed.")),), locale=await self.get_locale(request))
+            if key := find_live_check_key(request):
+                require_valid_input(request)
+                return await answer_live_check(request, key, self.store, self._clock.now())
+            prepared = await self.parse_request(request)
+            span.fields["command"] = prepared.signature.path
+            return await self.run_command(prepared)
+
+        return await self._respond_in_turn(request, respond)
+
+    async def _respond_in_turn(self, request: Request, respond: Callable[[Span], Awaitable[Response]]) -> Response:
+        """Call `respond` after the user's earlier requests, trace it, and turn any error into a reply."""
         # A request's path comes from the client, so only a known one may reach the log and the metrics.
         is_known = request.path in self.signatures or request.path in DRAFT_BUTTON_PATHS
         path = request.path if is_known else "unknown"
         with trace(log, "command", command=path, source=request.source.name.lower()) as span:
             if request.actor is SystemActor.PLATFORM:  # A member sync reports every member.
                 span.level = logging.DEBUG
-            yield span
+            async with self.user_queue.acquire(request.actor):
+                try:
+                    response = await respond(span)
+                except Exception as error:  # noqa: BLE001 - an error must end only this request
+                    response = await self._report_error(error, request, request.path)
+            span.outcome = _get_outcome(response)
         self.on_command_handled(str(span.fields["command"]), span.outcome, span.duration_seconds)
+        return response
 
     async def run_command(self, prepared: PreparedCommand[T]) -> Response:
         """Take a parsed command through steps 2 to 5, keeping the caller's profile up to date. It never raises."""
@@ -309,17 +309,12 @@ class Engine(Generic[T]):
             request: The command, and the arguments to fill in.
             save_draft: Whether to save a draft. Without one, all arguments must come back with the form.
         """
-        with self._trace(request) as span:
-            async with self.user_queue.acquire(request.actor):
-                response: Response
-                try:
-                    require_valid_input(request)
-                except CommandError as error:
-                    response = await self._report_error(error, request, request.path)
-                else:
-                    response = await self._open_form(request, save_draft=save_draft)
-            span.outcome = _get_outcome(response)
-            return response
+
+        async def respond(_: Span) -> Response:
+            require_valid_input(request)
+            return await self._open_form(request, save_draft=save_draft)
+
+        return await self._respond_in_turn(request, respond)
 
     async def refresh_form(
         self, request: Request, errors: tuple[FieldError, ...] = (), *, save_draft: bool = False
@@ -333,18 +328,14 @@ class Engine(Generic[T]):
             errors: The errors to show, if submitting it has failed.
             save_draft: Whether to save the values in the form's draft. Otherwise nothing is written.
         """
-        with self._trace(request) as span:
-            async with self.user_queue.acquire(request.actor):
-                response: Response
-                try:
-                    parsed = await self.parse_request(request)
-                    span.fields["command"] = parsed.signature.path
-                    prepared = replace(parsed, errors=errors or parsed.errors, is_form_requested=True)
-                    response = await self._make_form(prepared, save_draft=save_draft)
-                except Exception as error:  # noqa: BLE001 - an error must end only this request
-                    response = await self._report_error(error, request, request.path)
-            span.outcome = _get_outcome(response)
-            return response
+
+        async def respond(span: Span) -> Response:
+            parsed = await self.parse_request(request)
+            span.fields["command"] = parsed.signature.path
+            prepared = replace(parsed, errors=errors or parsed.errors, is_form_requested=True)
+            return await self._make_form(prepared, save_draft=save_draft)
+
+        return await self._respond_in_turn(request, respond)
 
     async def _make_form(self, prepared: PreparedCommand[T], *, save_draft: bool) -> Response:
         if save_draft and (prompt := await self.prompt_user(prepared)):

@@ -36,7 +36,6 @@ from bot.framework.signature import (
     GROUP_PARAM,
     NEEDS_REVIEW_FLAG,
     NEXT_DRAFT_ARGUMENT,
-    OPEN_FORM_FLAG,
     SKIP_CONFIRMATION_PARAM,
     UNBOUND_WORDS_ARGUMENT,
     CommandSignature,
@@ -97,12 +96,8 @@ def ask_confirmation(
         does not apply: its handler explains why.
     """
     signature = prepared.signature
-    handler = prepared.handler
-    require_permission(ctx, signature, prepared.raw_arguments)
-    if handler.precondition is not None:
-        handler.precondition(ctx)
-    resolved = validate_arguments(ctx, signature, prepared.converted_values)
-    if not all(handler.is_applicable_to_entity(ctx, name, value) for name, value in resolved.items()):
+    _require_permission_and_precondition(ctx, prepared)
+    if not _is_applicable(ctx, prepared):
         if prepared.request.source is RequestSource.CLICK:
             details = ctx.invoke_button(make_details_button(signatures, prepared.request, signature.path))
             changed = Paragraph(Text("This item has changed since you opened it. The latest version is shown below."))
@@ -120,6 +115,18 @@ def ask_confirmation(
     )
 
 
+def _require_permission_and_precondition(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> None:
+    require_permission(ctx, prepared.signature, prepared.raw_arguments)
+    if prepared.handler.precondition is not None:
+        prepared.handler.precondition(ctx)
+
+
+def _is_applicable(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
+    """Return whether the command applies to the entities that it names. An invalid argument raises `CommandError`."""
+    resolved = validate_arguments(ctx, prepared.signature, prepared.converted_values)
+    return all(prepared.handler.is_applicable_to_entity(ctx, name, value) for name, value in resolved.items())
+
+
 def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     """Make the command's form, filled in with the arguments. It only reads, and the form has no draft.
 
@@ -132,9 +139,7 @@ def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     is_unreviewed = prepared.leaves_conversation and not prepared.is_unambiguous
     if not is_unreviewed and (form := make_group_choice_form(ctx, prepared.signature)):
         return form
-    require_permission(ctx, prepared.signature, prepared.raw_arguments)
-    if prepared.handler.precondition is not None:
-        prepared.handler.precondition(ctx)
+    _require_permission_and_precondition(ctx, prepared)
     if prepared.request.line and prepared.is_unambiguous:
         validate_arguments(ctx, prepared.signature, prepared.converted_values)
     form = generate_form(ctx, prepared.signature, prepared.raw_arguments, prepared.errors)
@@ -267,13 +272,8 @@ def offer_corrected_line(ctx: CommandContext[T], prepared: PreparedCommand[T]) -
     Raises:
         CommandError: The caller may not run it with these arguments.
     """
-    handler = prepared.handler
-    require_permission(ctx, prepared.signature, prepared.raw_arguments)
-    if handler.precondition is not None:
-        handler.precondition(ctx)
-    resolved = validate_arguments(ctx, prepared.signature, prepared.converted_values)
-    is_applicable = all(handler.is_applicable_to_entity(ctx, name, value) for name, value in resolved.items())
-    if prepared.errors or not is_applicable or prepared.signature.path in get_unlisted_paths(ctx):
+    _require_permission_and_precondition(ctx, prepared)
+    if not _is_applicable(ctx, prepared) or prepared.errors or prepared.signature.path in get_unlisted_paths(ctx):
         return None
     if prepared.signature.command.confirm.question:  # As after any other click, the user sees the warning.
         prepared = replace(prepared, is_unambiguous=False)
@@ -297,11 +297,7 @@ def offer_features(ctx: CommandContext[T], unknown: UnknownNameError) -> Command
 
 def offer_to_switch_on(ctx: CommandContext[T], prepared: PreparedCommand[T], error: ModuleOffError) -> Reply:
     """Save a refused command in a draft, and render its error with a **Switch on** that continues with it."""
-    arguments = dict(prepared.raw_arguments)
-    if not prepared.is_unambiguous:
-        arguments[NEEDS_REVIEW_FLAG] = "yes"
-    if prepared.is_form_requested:
-        arguments[OPEN_FORM_FLAG] = "yes"
+    arguments = {**prepared.raw_arguments, **prepared.draft_flags}
     if prepared.unbound_words and not drafts.has_secret_params(prepared.signature):
         arguments[UNBOUND_WORDS_ARGUMENT] = prepared.unbound_words
     group = (GROUP_PARAM, f"{ENTITY_KEY_PREFIX}{ctx.group.id}")

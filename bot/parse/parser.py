@@ -103,6 +103,12 @@ class PreparedCommand(Generic[T]):
         return (ConfirmWhen.IMPLICIT if is_implicit else ConfirmWhen.EXPLICIT) in when
 
     @property
+    def draft_flags(self) -> dict[str, str]:
+        """The arguments with which a draft remembers that the command needs a review, or its form."""
+        flags = {NEEDS_REVIEW_FLAG: not self.is_unambiguous, OPEN_FORM_FLAG: self.is_form_requested}
+        return {flag: "yes" for flag, is_set in flags.items() if is_set}
+
+    @property
     def leaves_conversation(self) -> bool:
         """Whether it comes from a private conversation with other people, but changes something for a whole group."""
         command = self.signature.command
