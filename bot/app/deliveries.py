@@ -9,6 +9,8 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
+from bot.app.database_access import open_database, run_transaction
+
 if TYPE_CHECKING:
     from bot.ports.queues import OutageStatus
     from storage.account.delivery_log import NamedNotification
@@ -70,22 +72,11 @@ def render_delivery_log(url: str, options: Namespace, now: datetime) -> str:
 
 
 def _read_log(url: str, since: datetime) -> tuple[Sequence[NamedNotification], Sequence[OutageStatus]]:
-    import asyncio
-
-    from bot.ports.store import UnavailableError
     from storage.account import delivery_log
-    from storage.db.database import Database
-    from storage.services.store import Store
 
-    database = Database(url)
-    if database.path is not None and not database.path.exists():
-        raise UnavailableError(f"There is no database at {database.path}. Specify it with --database.")
-    database.create_or_check_schema()
-    store = Store(database, copies_secrets=False)
-    try:
-        return asyncio.run(store.read(lambda tx: (delivery_log.list_log_entries(tx, since), tx.list_outages())))
-    finally:
-        store.close()
+    return run_transaction(
+        open_database(url), lambda tx: (delivery_log.list_log_entries(tx, since), tx.list_outages()), writes=False
+    )
 
 
 def _is_selected(entry: NamedNotification, options: Namespace) -> bool:

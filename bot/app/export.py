@@ -3,32 +3,29 @@
 from __future__ import annotations
 
 from argparse import ArgumentParser
-from collections.abc import Callable
-from datetime import UTC, datetime
+from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
+from bot.app.database_access import open_database, run_transaction
 from bot.frozen import frozen
 from storage.audit_kinds import GroupAudit
 
 if TYPE_CHECKING:
     from bot.contracts.calendar_event import CalendarEvent
     from bot.domain.members import GroupProfile
-    from storage.db.database import Database, ProgressCallback
+    from storage.db.database import ProgressCallback
     from storage.session import UnitOfWork
-
-R = TypeVar("R")
 
 HELP_TEXT: Final = "export a group to a .db file for another server, or its calendar to an .ics file"
 CALENDAR_SUFFIX: Final = ".ics"
 GROUP_SUFFIX: Final = ".db"
-_EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _MAX_LISTED_GROUPS: Final = 10
 """The number of groups that an error message lists."""
 
 
 class GroupLookupError(Exception):
-    """The database is missing, or the name matches no group or several. The message lists the candidates."""
+    """The name matches no group or several. The message lists the candidates."""
 
 
 @frozen
@@ -63,12 +60,12 @@ def export_calendar(url: str, name: str) -> CalendarExport:
     If the database is empty, its tables are created first.
 
     Raises:
-        GroupLookupError: The database is missing, or the name does not identify one group.
-        StorageError: The database cannot be read.
+        GroupLookupError: The name does not identify one group.
+        UnavailableError: The database is missing, or cannot be read.
     """
     from bot.rendering.icalendar import render_calendar
 
-    group, events = _run_transaction(_open_database(url), lambda tx: _load_events(tx, name), writes=False)
+    group, events = run_transaction(open_database(url), lambda tx: _load_events(tx, name), writes=False)
     return CalendarExport(group.name, len(events), render_calendar(events, group.name, group.locale))
 
 
@@ -78,9 +75,9 @@ def export_group(
     """Record the export in a group's audit log, and then write the group to a new file that only its owner can read.
 
     Raises:
-        GroupLookupError: The database is missing, or the name does not identify one group.
+        GroupLookupError: The name does not identify one group.
         OSError: The file exists, or cannot be created.
-        StorageError: The export is refused, or has failed. No file is left behind.
+        UnavailableError: The database is missing, or the export is refused or has failed. No file is left behind.
     """
     from bot.app.plugins import load_features
     from bot.system import generate_key
@@ -88,14 +85,14 @@ def export_group(
     from storage.services import copy, group_export
 
     jobs = [job for feature in load_features() for job in feature.jobs]  # Plugins also declare their tables.
-    database = _open_database(url)
+    database = open_database(url)
     copy.require_current_database(database)
-    group = _run_transaction(database, lambda tx: _get_group(tx, name), writes=False)
+    group = run_transaction(database, lambda tx: _get_group(tx, name), writes=False)
     group_export.require_exportable(database, group.id, secret_key)
     transfer_key = f"key-{generate_key()}"  # A leading hyphen would be read as an option.
     group_export.create_empty_file(file)
     try:
-        _run_transaction(
+        run_transaction(
             database,
             lambda tx: audit.append_entry(tx, group.id, GroupAudit.EXPORTED, now, actor=None),
             writes=True,
@@ -113,28 +110,6 @@ def export_group(
         file.unlink()
         raise
     return GroupExport(result.name, result.row_count, result.audit_head, transfer_key)
-
-
-def _open_database(url: str) -> Database:
-    from storage.db.database import Database
-
-    database = Database(url)
-    if database.path is not None and not database.path.exists():
-        raise GroupLookupError(f"There is no database at {database.path}. Specify it with --database.")
-    database.create_or_check_schema()
-    return database
-
-
-def _run_transaction(database: Database, work: Callable[[UnitOfWork], R], *, writes: bool) -> R:
-    import asyncio
-
-    from storage.services.store import Store
-
-    store = Store(database, copies_secrets=False)
-    try:
-        return asyncio.run(store.write(work) if writes else store.read(work))
-    finally:
-        store.close()
 
 
 def _get_group(tx: UnitOfWork, name: str) -> GroupProfile:
@@ -155,9 +130,10 @@ def _get_group(tx: UnitOfWork, name: str) -> GroupProfile:
 def _load_events(tx: UnitOfWork, name: str) -> tuple[GroupProfile, list[CalendarEvent]]:
     from bot.app.plugins import load_features
     from bot.framework import hooks
+    from bot.framework.summaries import BEGINNING_OF_TIME
 
     group = _get_group(tx, name)
     calendars = hooks.calendar_events_hook.filter_contributions(
         hook for feature in load_features() for hook in feature.hooks
     )
-    return group, [event for calendar in calendars for event in calendar(tx, group.id, _EPOCH)]
+    return group, [event for calendar in calendars for event in calendar(tx, group.id, BEGINNING_OF_TIME)]

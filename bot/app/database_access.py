@@ -1,0 +1,37 @@
+"""Database access for the subcommands that work beside a running instance. Late imports keep `--help` fast."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING, TypeVar
+
+if TYPE_CHECKING:
+    from storage.db.database import Database
+    from storage.session import UnitOfWork
+
+R = TypeVar("R")
+
+
+def open_database(url: str) -> Database:
+    """Open an existing database, or raise `UnavailableError`."""
+    from bot.ports.store import UnavailableError
+    from storage.db.database import Database
+
+    database = Database(url)
+    if database.path is not None and not database.path.exists():
+        raise UnavailableError(f"There is no database at {database.path}. Specify it with --database.")
+    database.create_or_check_schema()
+    return database
+
+
+def run_transaction(database: Database, work: Callable[[UnitOfWork], R], *, writes: bool) -> R:
+    """Run `work` in one transaction, and return its result."""
+    import asyncio
+
+    from storage.services.store import Store
+
+    store = Store(database, copies_secrets=False)
+    try:
+        return asyncio.run(store.write(work) if writes else store.read(work))
+    finally:
+        store.close()
