@@ -37,6 +37,9 @@ class VaultEntry(Model, table=True):
     value: RetainedText
 
 
+CIPHERTEXTS_QUERY = select(VaultEntry.value).where(~col(VaultEntry.namespace).startswith(UNENCRYPTED_NAMESPACE_PREFIX))
+
+
 def list_items(session: Session, namespace: str) -> list[tuple[str, str]]:
     """List the keys and stored values of a namespace, by key."""
     query = select(VaultEntry.key, VaultEntry.value).where(VaultEntry.namespace == namespace).order_by(VaultEntry.key)

@@ -15,7 +15,6 @@ from tempfile import TemporaryDirectory
 from typing import Any, Final
 
 import sqlalchemy as sa
-from sqlmodel import col, select
 
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
@@ -234,7 +233,7 @@ def _require_only_exported_rows(reader: sa.Connection) -> None:
 
 
 def _require_decryptable(reader: sa.Connection, rekeying: vault.Rekeying) -> None:
-    ciphertexts = _list_ciphertexts(reader)
+    ciphertexts = list(reader.scalars(vault.CIPHERTEXTS_QUERY))
     if not all(vault.can_decrypt(value, rekeying.old_secret) for value in ciphertexts):
         raise _make_malformed_error()
     if ciphertexts and rekeying.new_secret is None:
@@ -248,11 +247,6 @@ def _describe_group(database: Database, result: CopyResult) -> TransferredGroup:
     with database.engine.connect() as connection:
         group = connection.execute(sa.select(_TABLES["group"])).one()
     return TransferredGroup(group.name, result.row_count, f"{group.audit_seq}-{group.audit_hash}")
-
-
-def _list_ciphertexts(reader: sa.Connection) -> list[str]:
-    is_encrypted = ~col(VaultEntry.namespace).startswith(vault.UNENCRYPTED_NAMESPACE_PREFIX)
-    return list(reader.scalars(select(VaultEntry.value).where(is_encrypted)))
 
 
 # Selecting rows

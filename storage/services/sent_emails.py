@@ -1,7 +1,7 @@
 """Sent emails, for matching replies and bounces; responses to inbound email; and quotas for new addresses."""
 
 from datetime import UTC, date, datetime, timedelta
-from typing import Final
+from typing import Any, Final, TypeVar
 
 import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select
@@ -86,6 +86,9 @@ class InvitationQuota(Model, table=True):
     )
     day: date
     sent_count: int
+
+
+QuotaT = TypeVar("QuotaT", ServerEmailQuota, InvitationQuota)
 
 
 def save_sent_email(session: Session, email: TrackedEmail) -> None:
@@ -190,14 +193,7 @@ def spend_email_quota(
     today = now.astimezone(UTC).date()
     if person_id is None:
         return _spend_server_quota(session, quota, today, requested)
-    session.exec(
-        insert_or_ignore(session, InvitationQuota, on=("person_id",)),
-        params={"person_id": person_id, "day": today, "sent_count": 0},
-    )
-    personal_quota = session.get_one(InvitationQuota, person_id, with_for_update=True, populate_existing=True)
-    if personal_quota.day < today:
-        personal_quota.day = today
-        personal_quota.sent_count = 0
+    personal_quota = _lock_todays_quota(session, InvitationQuota, {"person_id": person_id}, today)
     granted = _spend_server_quota(
         session, quota, today, min(requested, MAX_INVITATIONS_PER_DAY - personal_quota.sent_count)
     )
@@ -206,15 +202,18 @@ def spend_email_quota(
 
 
 def _spend_server_quota(session: Session, server_quota: EmailQuota, today: date, requested: int) -> int:
-    # The row must exist before it can be locked, and another instance may be inserting it too.
-    session.exec(
-        insert_or_ignore(session, ServerEmailQuota, on=("kind",)),
-        params={"kind": server_quota.kind, "day": today, "sent_count": 0},
-    )
-    quota = session.get_one(ServerEmailQuota, server_quota.kind, with_for_update=True, populate_existing=True)
-    if quota.day < today:
-        quota.day = today
-        quota.sent_count = 0
+    quota = _lock_todays_quota(session, ServerEmailQuota, {"kind": server_quota.kind}, today)
     granted = min(requested, max(server_quota.daily_limit - quota.sent_count, 0))
     quota.sent_count += granted
     return granted
+
+
+def _lock_todays_quota(session: Session, model: type[QuotaT], key: dict[str, Any], today: date) -> QuotaT:
+    """Lock the quota that has this primary key, and reset it if it was last used before today."""
+    # The row must exist before it can be locked, and another instance may be inserting it too.
+    session.exec(insert_or_ignore(session, model, on=tuple(key)), params={**key, "day": today, "sent_count": 0})
+    quota = session.get_one(model, key, with_for_update=True, populate_existing=True)
+    if quota.day < today:
+        quota.day = today
+        quota.sent_count = 0
+    return quota
