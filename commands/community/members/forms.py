@@ -59,10 +59,10 @@ def customize_add_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Fo
 def customize_import_form(ctx: Context, values: Mapping[str, Any], form: Form) -> Form:
     """Add a menu for each unknown column."""
     pasted = PastedMemberList(values.get("list_", ""), values.get("earlier_columns", ""), values.get("columns", ""))
-    return pasted.add_questions(_adapt_to_email_delivery(ctx, values, form))
+    return pasted.add_questions(_adapt_to_email_delivery(ctx, form))
 
 
-def _adapt_to_email_delivery(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
+def _adapt_to_email_delivery(ctx: Context, form: Form) -> Form:
     """Warn in the form, before anything is typed, if invitation links would not work.
 
     In a chat, people can still be added by mention. Elsewhere the command is refused.

@@ -23,6 +23,7 @@ from commands.governance.charters.commands import ProposeCharter, ShowCharter
 from commands.governance.charters.notifications import CHARTER_ADOPTED_MESSAGE_KIND
 from commands.governance.charters.views import overview
 from commands.polls.selectors import group_rules
+from commands.polls.selectors.charter_limits import list_unsupported_rules
 from commands.polls.services.opening.binding_polls import open_binding_poll
 from commands.polls.services.opening.quotas import require_daily_quota
 from storage import audit
@@ -164,7 +165,7 @@ def _require_usable_policy(proposed: Charter, kind: str) -> None:
     """Check that the default method for a kind of poll supports the charter's settings and its secrecy."""
     policy = proposed.get_policy(kind)
     counting_rules = policy.to_rule_values(policy.methods[0])
-    if missing := group_rules.list_unsupported_rules(counting_rules):
+    if missing := list_unsupported_rules(counting_rules):
         raise CommandError(overview.format_unsupported_settings_error(policy.methods[0], missing))
     if policy.visibility == "secret" and not group_rules.can_be_secret(counting_rules):
         raise CommandError(

@@ -85,7 +85,7 @@ def save_statement(ctx: Context, text: str, poll: Poll | None) -> bool:
     return is_barred
 
 
-def confirm_statement(ctx: Context) -> Disclosure:
+def confirm_statement(ctx: Context) -> None:
     """Confirm that the caller's general statement is still correct, closing any request to do so."""
     group_id = ctx.group.id
     number = ctx.membership.participant_number
@@ -98,7 +98,6 @@ def confirm_statement(ctx: Context) -> Disclosure:
         subject = audit.AuditSubject(group_id, f"#{number}")
         audit.log_event(ctx, PolicyAudit.STATEMENT_CONFIRMED, subject, {"participant": number})
         schedule_yearly_request(ctx, _get_caller(ctx))
-    return row
 
 
 def schedule_yearly_request(ctx: Context, author: Member) -> None:

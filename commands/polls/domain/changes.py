@@ -209,7 +209,6 @@ class SeriesSchedule:
 class SeriesEdited:
     """A recurring poll has a new schedule."""
 
-    poll: Poll
     schedule: SeriesSchedule
     forecast: Forecast
     undo_state: SeriesChange
@@ -222,7 +221,6 @@ class SeriesEdited:
 class PollReassigned:
     """Another facilitator manages a poll."""
 
-    poll: Poll
     manager_name: str
     manager_forecast: Forecast
     former_manager_forecast: Forecast

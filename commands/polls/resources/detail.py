@@ -115,7 +115,7 @@ def get_poll(ctx: Context, command: ShowPoll) -> schemas.Poll:
         own_vote=_make_own_vote(ctx, details, own) if is_vote else None,
         comments=_make_comment_totals(details),
         signatures=_make_signatures(ctx, details),
-        notes=[*map(ctx.localize, _iter_notes(ctx, details))],
+        notes=[*map(ctx.localize, _iter_notes(details))],
         minutes_summary=ctx.localize_optional(minutes_summary),
         actions=[
             make_action(button, ctx.localize)
@@ -274,7 +274,7 @@ def _find_withdraw_action(ctx: Context, poll: Poll, voter: Voter | None) -> Acti
     return make_action(confirmations.make_withdraw_vote_button(poll), ctx.localize)
 
 
-def _iter_notes(ctx: Context, details: PollDetails) -> Iterator[LazyText]:
+def _iter_notes(details: PollDetails) -> Iterator[LazyText]:
     if not details.has_ended:
         if by_proxy := describe_proxy_votes(details.proxy_count):
             yield by_proxy

@@ -25,10 +25,8 @@ from commands.polls.selectors.charter_limits import (
     DEFAULT_REASON_POLICY,
     DEFAULT_VOTE_VISIBILITY,
     get_default_duration,
-    get_poll_policy,
-    list_unsupported_rules,
 )
-from commands.polls.selectors.quorum import compute_current_roll_sizes, count_quorum_base
+from commands.polls.selectors.quorum import count_quorum_base
 from commands.polls.views import labels
 from commands.polls.views.decision_rule import describe_decision_rule, format_threshold_phrase
 from commands.polls.views.quorum import (
@@ -38,26 +36,10 @@ from commands.polls.views.quorum import (
     format_roll_quorum_phrase,
 )
 from storage.charters import charters
+from storage.polls import voter_rolls
 from storage.polls.polls import Poll
 from storage.polls.states import VoteVisibility
 from storage.session import UnitOfWork
-
-__all__ = [
-    "apply_default_settings",
-    "can_be_secret",
-    "count_reduced_quorum",
-    "describe_group_quorum",
-    "describe_quorum_for_size",
-    "explain_rules",
-    "format_charter_threshold",
-    "format_method",
-    "format_roll_quorum",
-    "get_poll_policy",
-    "get_rule_source",
-    "list_loosened_rules",
-    "list_unsupported_rules",
-    "normalize_rules",
-]
 
 
 def get_rule_source(tx: UnitOfWork, poll: Poll, rule_name: str) -> str:
@@ -174,7 +156,7 @@ def count_reduced_quorum(tx: UnitOfWork, group_id: int, policy: PollPolicy, now:
 
 def _count_voters(tx: UnitOfWork, group_id: int, policy: PollPolicy, now: datetime) -> tuple[RollSize, int]:
     closes_at = now + get_default_duration(policy)
-    roll = sum_roll_sizes(compute_current_roll_sizes(tx, group_id, now, closes_at))
+    roll = sum_roll_sizes(voter_rolls.list_current_roll_sizes(tx, group_id, now, closes_at))
     return roll, count_quorum_base(tx, group_id, now, closes_at)
 
 

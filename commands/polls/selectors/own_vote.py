@@ -109,10 +109,8 @@ def describe_edits(ctx: Context, poll: Poll, seq: int, *, is_counted: bool) -> l
     )
 
 
-def describe_edits_since_vote(ctx: Context, poll: Poll, voter: Voter | None) -> list[LazyText]:
+def describe_edits_since_vote(ctx: Context, poll: Poll, voter: Voter) -> list[LazyText]:
     """Describe the edits that the caller should know about since they voted."""
-    if voter is None:
-        return []
     if poll.visibility == VoteVisibility.SECRET:
         return _describe_edits_to_secret_ballot(ctx, poll, has_voted=voter.has_voted)
     if voter.changed_seq is None:

@@ -52,7 +52,7 @@ def edit_poll_series(ctx: Context, command: EditPollSeries) -> SeriesEdited:
     old_times = (poll.opens_at, poll.closes_at)
     seq = _move_round(ctx, poll, series, opens_at, closes_at)
     change = SeriesChange(poll.key, before, series, *old_times, seq)
-    return SeriesEdited(poll, SeriesSchedule(recurrence, opens_at), notify_proposer(ctx, poll, seq), change)
+    return SeriesEdited(SeriesSchedule(recurrence, opens_at), notify_proposer(ctx, poll, seq), change)
 
 
 def undo_series_edit(ctx: Context, saved: SeriesChange) -> SeriesSchedule:

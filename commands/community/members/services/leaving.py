@@ -41,8 +41,8 @@ def end_membership(
     reason: str = "",
     *,
     handover_delay: timedelta = _NO_DELAY,
-) -> int:
-    """End a membership because the member leaves or is removed, and return the audit entry's number.
+) -> None:
+    """End a membership because the member leaves or is removed.
 
     `MemberLeft` is emitted after `handover_delay`. Other features react to it in their `listeners` modules, for
     example by reassigning the member's action items and turns.
@@ -60,7 +60,6 @@ def end_membership(
         FINALIZE_REMOVAL_JOB.schedule(ctx.tx, member, ctx.now + handover_delay)
     else:
         ctx.emit_event(MemberLeft(member.participant_number))
-    return seq
 
 
 def end_own_membership(ctx: Context) -> Member:

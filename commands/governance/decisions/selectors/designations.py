@@ -20,7 +20,8 @@ from commands.governance.decisions.domain.outcomes import (
 )
 from commands.polls.domain import item_lists
 from commands.polls.domain.consensus_levels import is_adopting_designation
-from commands.polls.selectors import determination, group_rules
+from commands.polls.selectors import determination
+from commands.polls.selectors.charter_limits import get_poll_policy
 from commands.polls.selectors.public_calls import make_respond_buttons
 from commands.polls.views.determinations import format_consensus_level, get_lowercase_level_translations
 from storage.db.normalize import normalize_name
@@ -42,9 +43,7 @@ def list_consensus_designations(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
     If the rules name none, `DEFAULT_DESIGNATIONS` apply.
     """
     return (
-        determination.list_casting_vote_options(poll)
-        or group_rules.get_poll_policy(tx, poll).designations
-        or DEFAULT_DESIGNATIONS
+        determination.list_casting_vote_options(poll) or get_poll_policy(tx, poll).designations or DEFAULT_DESIGNATIONS
     )
 
 

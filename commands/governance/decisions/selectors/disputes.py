@@ -12,7 +12,8 @@ from commands.common.context import Context
 from commands.common.offices import procedures
 from commands.common.offices.procedures import StaffingHistory
 from commands.governance.decisions.domain.outcomes import list_appeal_stages
-from commands.polls.selectors import determination, group_rules
+from commands.polls.selectors import determination
+from commands.polls.selectors.charter_limits import get_poll_policy
 from storage.decisions import appeals
 from storage.decisions.appeals import AppealCase, AppealStatus
 from storage.decisions.decisions import Decision
@@ -52,7 +53,7 @@ def find_next_appeal_stage(tx: UnitOfWork, decision: Decision) -> tuple[int, App
 
     No appeal body is asked twice.
     """
-    stages = list_appeal_stages(group_rules.get_poll_policy(tx, decision.poll).appeal_stages)
+    stages = list_appeal_stages(get_poll_policy(tx, decision.poll).appeal_stages)
     levels = [
         case.level
         for case in list_current_cases(tx, decision)

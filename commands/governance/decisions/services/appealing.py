@@ -30,7 +30,7 @@ from commands.governance.decisions.selectors.designations import parse_outcome
 from commands.governance.decisions.selectors.disputes import DisputeFacilitators
 from commands.governance.decisions.services import reviewing
 from commands.governance.decisions.views import cards
-from commands.polls.selectors import group_rules
+from commands.polls.selectors.charter_limits import get_poll_policy
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.services.closing.announcing import announce_changed_outcome
 from storage import audit
@@ -49,7 +49,7 @@ LAPSE_APPEALS_JOB: Final = JobType[Decision]("appeal lapse", "decision")
 
 def add_challenge(ctx: Context, decision: Decision, reason: str) -> tuple[list[ParticipantNumber], datetime]:
     """Record the caller's challenge, and return who is asked to respond and by when."""
-    stages = group_rules.get_poll_policy(ctx.tx, decision.poll).appeal_stages
+    stages = get_poll_policy(ctx.tx, decision.poll).appeal_stages
     due_at = outcomes.compute_deadline(ctx.now, outcomes.get_challenge_response_period(stages))
     seq = audit.log_event(ctx, DecisionAudit.CHALLENGED, decision, reason=reason)
     _add_appeal_case(ctx, decision, seq, 0, AppealStage(""), due_at)
@@ -147,7 +147,7 @@ def add_support(ctx: Context, decision: Decision, appeal: AppealCase) -> tuple[i
     count = 1 + len(appeals.list_case_supporters(ctx.tx, appeal.id))
     request = None
     if count >= appeal.required_supporter_count:
-        stages = outcomes.list_appeal_stages(group_rules.get_poll_policy(ctx.tx, decision.poll).appeal_stages)
+        stages = outcomes.list_appeal_stages(get_poll_policy(ctx.tx, decision.poll).appeal_stages)
         appeal.state = AppealStatus.OPEN
         appeal.due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
         LAPSE_APPEALS_JOB.cancel(ctx.tx, decision)
@@ -226,7 +226,7 @@ def _find_appeal_deadline(ctx: Context, decision: Decision) -> datetime | None:
 
     During a mediation, the period starts when the suspension ends.
     """
-    period = group_rules.get_poll_policy(ctx.tx, decision.poll).challenge_period
+    period = get_poll_policy(ctx.tx, decision.poll).challenge_period
     return (
         outcomes.compute_deadline(max(ctx.now, decision.appeal_suspended_until or ctx.now), period) if period else None
     )

@@ -26,7 +26,8 @@ from commands.governance.decisions.selectors.designations import (
 )
 from commands.governance.decisions.services.implementing import IMPLEMENTATION_UPDATE_REQUEST_JOB
 from commands.polls.domain.consensus_levels import is_adopting_designation
-from commands.polls.selectors import determination, group_rules
+from commands.polls.selectors import determination
+from commands.polls.selectors.charter_limits import get_poll_policy
 from commands.polls.selectors.meeting_agreements import find_evidence_if_unopposed
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.services.closing.announcing import announce_changed_outcome
@@ -65,7 +66,7 @@ def record_vote_result(ctx: Context, poll: Poll, *, has_passed: bool) -> None:
 
 def request_determination(ctx: Context, poll: Poll) -> None:
     """Ask those who are eligible to determine a poll's outcome, now and again at the deadline."""
-    period = group_rules.get_poll_policy(ctx.tx, poll).determination_period
+    period = get_poll_policy(ctx.tx, poll).determination_period
     due_at = outcomes.compute_deadline(ctx.now, period or DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT)
     pending_outcomes.mark_pending(ctx.tx, poll.id, poll.group_id, ctx.now, due_at)
     pending_outcomes.mark_items_pending(ctx.tx, poll.id)
@@ -276,5 +277,5 @@ def _add_multipart_decision_if_complete(
 
 
 def _find_challenge_deadline(ctx: Context, poll: Poll) -> datetime | None:
-    period = group_rules.get_poll_policy(ctx.tx, poll).challenge_period
+    period = get_poll_policy(ctx.tx, poll).challenge_period
     return outcomes.compute_deadline(ctx.now, period) if period else None

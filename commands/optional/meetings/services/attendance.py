@@ -157,8 +157,8 @@ def _require_can_name_others(ctx: Context, meeting: Meeting, attendees: list[Att
         )
 
 
-def _is_caller(who: PersonRef | None) -> bool:
-    return who is None or (who.membership_id is None and who.account is None and who.name.casefold() in SELF_KEYWORDS)
+def _is_caller(who: PersonRef) -> bool:
+    return who.membership_id is None and who.account is None and who.name.casefold() in SELF_KEYWORDS
 
 
 def validate_guest_names(persons: Sequence[PersonRef]) -> None:

@@ -47,7 +47,6 @@ def reassign_poll(ctx: Context, command: ReassignPoll) -> PollReassigned:
         former_ids = notifications.list_person_ids_for_participants(tx, poll.group_id, [last.to_number])
     change_notices.add_change_notice(ctx, seq, poll.question, former_ids)
     return PollReassigned(
-        poll,
         new_manager.name,
         manager_forecast=make_forecast(ctx, [new_manager.person_id], policies.URGENT_REQUEST, deadline=poll.closes_at),
         former_manager_forecast=make_forecast(ctx, former_ids, policies.NOTICE),

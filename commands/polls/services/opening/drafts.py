@@ -13,7 +13,6 @@ from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.audit_facts import make_poll_audit_facts
 from commands.polls.selectors.forecasts import forecast_opening
-from commands.polls.selectors.quorum import compute_current_roll_sizes
 from commands.polls.selectors.working_days import make_group_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.notices import post_call_to_vote
@@ -76,7 +75,7 @@ def start_draft(ctx: Context, command: StartPoll) -> PollPosted:
     limits = charter_limits.get_scheduled_poll_limits(ctx.tx, poll)
     if limits.find_rules(poll.method):
         require_valid_fields(charter_limits.check_min_duration(limits, ctx.now, ctx.now, closes_at))
-    roll = compute_current_roll_sizes(ctx.tx, poll.group_id, ctx.now, closes_at)
+    roll = voter_rolls.list_current_roll_sizes(ctx.tx, poll.group_id, ctx.now, closes_at)
     if obstacle := find_obstacle_to_opening(ctx, poll, limits, roll, closes_at):
         raise CommandError(_OBSTACLES[obstacle])
     poll.opens_at = ctx.now

@@ -14,7 +14,7 @@ from commands.common.context import Context
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.audit_facts import make_poll_audit_facts, make_voter_facts
-from commands.polls.selectors.quorum import compute_current_roll_sizes, compute_rules_with_quorum
+from commands.polls.selectors.quorum import compute_rules_with_quorum
 from commands.polls.selectors.working_days import get_poll_calendar, is_about_office_or_rules
 from commands.polls.services import vote_invalidation
 from commands.polls.services.alternates import add_alternates
@@ -127,7 +127,7 @@ def start_scheduled_poll(ctx: Context, poll: Poll) -> None:
         # After downtime, voters still get the period that was announced.
         closes_at = ctx.now + (poll.closes_at - poll.opens_at)
     limits = charter_limits.get_scheduled_poll_limits(tx, poll)
-    roll = compute_current_roll_sizes(tx, poll.group_id, ctx.now, closes_at)
+    roll = voter_rolls.list_current_roll_sizes(tx, poll.group_id, ctx.now, closes_at)
     if obstacle := find_obstacle_to_opening(ctx, poll, limits, roll, closes_at):
         cancel_unopenable_poll(ctx, poll, obstacle)
         return
