@@ -9,7 +9,7 @@ from commands.common.context import Context
 from commands.rotation.domain.roster import make_roster
 from commands.rotation.services import planning
 from storage.account import delivery_log
-from storage.members import memberships, people
+from storage.members import people
 from storage.rotation import rotations, turns
 from storage.rotation.rotations import Rotation
 
@@ -24,5 +24,4 @@ def report_failed_role_sync(ctx: Context, rotation: Rotation) -> None:
     """Notify the coordinators if the platform refused to assign a rotation's role."""
     group_id = rotation.group_id
     if any(failed is rotation for failed in rotations.list_failed_role_syncs(ctx.tx, group_id)):
-        for coordinator in memberships.list_coordinators(ctx.tx, group_id):
-            delivery_log.schedule_notification_planning(ctx.tx, coordinator.person_id, ctx.now)
+        delivery_log.schedule_coordinator_notification_planning(ctx.tx, group_id, ctx.now)

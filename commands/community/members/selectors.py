@@ -322,9 +322,7 @@ def suggest_stakeholders(ctx: Context, text: str, is_eligible: SuggestionFilter)
 
 def get_member_for_move_job(ctx: Context, text: str, *, is_key: bool) -> Member:
     """Return the membership whose id is the subject of an announced move's job."""
-    member = memberships.find_member(ctx.tx, MembershipId(int(text)))
-    assert member is not None, "a membership is never deleted"
-    return member
+    return memberships.get_member(ctx.tx, MembershipId(int(text)))
 
 
 def get_removed_member(ctx: Context, text: str, *, is_key: bool) -> Member:

@@ -10,7 +10,7 @@ from typing import Any
 from bot.blocks import Block, ButtonRow, ButtonStyle, Heading, Paragraph, StatusLine, Tone
 from bot.contracts.interactions import Attachment, Reply, UserLocale
 from bot.framework.calls import button_for
-from bot.i18n import Code, Plural, Text, join_and, verbatim_text
+from bot.i18n import Code, Plural, Text, join_and, to_text, verbatim_text
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import join_sentences
 from commands.community.privacy.commands import ErasePersonalData, ExportPersonalData
@@ -66,10 +66,6 @@ def _render_erasure_note(*, was_erased: bool) -> tuple[Block, ...]:
     )
 
 
-def _format_code(text: str) -> Text:
-    return Text("{code}", code=Code(text))
-
-
 # The export
 
 
@@ -113,7 +109,7 @@ def render_export_page(
         if title != previous_title:
             blocks.append(Heading(title))
             previous_title = title
-        blocks.append(Paragraph(_format_code(row) if len(row) <= MAX_MONOSPACE_ROW_LENGTH else verbatim_text(row)))
+        blocks.append(Paragraph(to_text(Code(row)) if len(row) <= MAX_MONOSPACE_ROW_LENGTH else verbatim_text(row)))
     if page < page_count:
         blocks.append(ButtonRow((button_for(Text("Next page"), partial(ExportPersonalData, page=page + 1)),)))
     return tuple(blocks)

@@ -146,6 +146,4 @@ def _save_answer(
 
 
 def _get_caller(ctx: Context) -> Member:
-    member = memberships.find_member(ctx.tx, ctx.membership.id)
-    assert member is not None, "a membership is never deleted"
-    return member
+    return memberships.get_member(ctx.tx, ctx.membership.id)

@@ -15,9 +15,9 @@ from bot.errors import CommandError, ErrorCode
 from bot.framework.quotas import get_quota_day_start
 from bot.i18n import Code, Text
 from bot.parse.urls import is_http_url
+from commands.common.audit_log import log_group_event
 from commands.common.context import Context
 from commands.integrations.webhooks import notifications, views
-from storage import audit
 from storage.audit_kinds import WebhookAudit
 from storage.db import short_ids
 from storage.engine import outbox, vault
@@ -162,5 +162,4 @@ def _log_manual_send(ctx: Context, webhook: Webhook) -> None:
 
 
 def _log_change(ctx: Context, kind: WebhookAudit, webhook: Webhook) -> None:
-    actor = ctx.membership.participant_number
-    audit.append_entry(ctx.tx, ctx.group.id, kind, ctx.now, actor=actor, facts={"host": webhook.host})
+    log_group_event(ctx, kind, {"host": webhook.host})

@@ -24,16 +24,12 @@ from commands.common.offices.labels import format_member_names
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import NominateCandidate
+from commands.polls.views.labels import make_details_button
 from storage.members.memberships import Member
 from storage.offices.elections import Candidate, CandidateStatus, Election
 from storage.polls.polls import Poll
 
 NOMINATE_LABEL = Text("Nominate someone")
-
-
-def make_details_button(poll: Poll) -> Button:
-    """Make the button that shows a poll's details."""
-    return button_for(Text("Details"), partial(ShowPoll, poll=unparsed(poll.key)), poll.group_id)
 
 
 def make_show_vote_button(poll: Poll) -> Button:

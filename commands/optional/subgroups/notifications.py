@@ -12,9 +12,7 @@ from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.optional.subgroups import views
 from commands.optional.subgroups.commands import ListRelatedGroups
-from storage.account import delivery_log
 from storage.groups import groups
-from storage.members import memberships
 from storage.optional import subgroups
 from storage.optional.subgroups import ParentLinkStatus
 
@@ -22,12 +20,6 @@ MANDATE_END_WARNING_PERIOD = timedelta(days=30)
 """How long before the end of a mandate the parent group's coordinators are asked to act."""
 LINK_CHANGE_INBOX_PERIOD = timedelta(days=4)
 """How long a change of a link, or the end of a mandate, stays in the inbox."""
-
-
-def notify_coordinators(ctx: Context, group_id: int) -> None:
-    """Schedule notification planning for each coordinator of a group."""
-    for coordinator in memberships.list_coordinators(ctx.tx, group_id):
-        delivery_log.schedule_notification_planning(ctx.tx, coordinator.person_id, ctx.now)
 
 
 def list_link_inbox_items(ctx: Context) -> Iterable[InboxItem]:

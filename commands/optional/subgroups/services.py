@@ -12,6 +12,7 @@ from bot.frozen import frozen
 from commands.common.context import Context
 from commands.optional.subgroups import notifications, permissions
 from storage import audit
+from storage.account import delivery_log
 from storage.digests import pinned_card
 from storage.engine.outbox import JobType
 from storage.optional import subgroups
@@ -37,7 +38,7 @@ def publish_link_change(ctx: Context, link: ParentLink, audit_kind: SubgroupAudi
     other_id = link.get_other_group_id(group_id)
     other_facts = {**facts, audit.BY_OTHER_GROUP_FACT_NAME: "yes"}
     audit.append_entry(tx, other_id, audit_kind, ctx.now, actor=None, facts=other_facts)
-    notifications.notify_coordinators(ctx, other_id)
+    delivery_log.schedule_coordinator_notification_planning(ctx.tx, other_id, ctx.now)
     pinned_card.refresh_pinned_card(tx, link.group_id)
     ANNOUNCE_MANDATE_END_JOB.cancel(tx, link)
     if link.state == ParentLinkStatus.AGREED and link.ends_at is not None:

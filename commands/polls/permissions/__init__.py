@@ -37,6 +37,7 @@ from commands.polls.commands.managing import BreakTie, ReassignPoll, RemindVoter
 from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import CastVote, SignLetter
+from commands.polls.domain.details import has_ended
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.selectors.own_vote import find_own_voter
 from commands.polls.views import confirmations
@@ -237,7 +238,7 @@ def can_former_member_open_ballot(ctx: Context, path: str) -> bool:
 
 def can_repeat_poll(ctx: Context, poll: Poll) -> bool:
     """Return whether a poll has ended, so that it can be suggested for asking again."""
-    return poll.state in (PollStatus.CLOSED, PollStatus.CANCELLED)
+    return has_ended(poll)
 
 
 def list_manage_buttons(ctx: Context, poll: Poll) -> tuple[Button, ...]:

@@ -38,7 +38,7 @@ def edit_poll_series(ctx: Context, command: EditPollSeries) -> SeriesEdited:
     series = edit_series(ctx, before, command, recurrence.timezone)
     require_at_most_daily(series)
     require_change(before, series)
-    poll = _get_round(ctx, recurrence)
+    poll = ctx.tx.get_one(Poll, recurrence.poll_id)
     template = poll if series.recurrence == before.recurrence else _restore_duration(poll, recurrence)
     times = _find_times(ctx, template, series, recurrence.timezone)
     if times is None:
@@ -85,7 +85,7 @@ def move_rounds_for_holiday(ctx: Context) -> list[str]:
     _continue_interrupted_series(ctx)
     cancelled = []
     for recurrence in poll_series.list_scheduled_recurrences(ctx.tx, ctx.group.id):
-        poll = _get_round(ctx, recurrence)
+        poll = ctx.tx.get_one(Poll, recurrence.poll_id)
         if recurrence.series.is_still_due(poll.opens_at, recurrence.timezone, ctx.group.holidays, ctx.now):
             continue
         times = _find_times(ctx, poll, recurrence.series, recurrence.timezone)
@@ -100,7 +100,7 @@ def move_rounds_for_holiday(ctx: Context) -> list[str]:
 
 def move_to_timezone(ctx: Context, recurrence: PollRecurrence, timezone: str) -> None:
     """Let a series continue at the same local time in another zone. Its scheduled round keeps its duration."""
-    poll = _get_round(ctx, recurrence)
+    poll = ctx.tx.get_one(Poll, recurrence.poll_id)
     opens_at = recurrence.series.move_occurrence(poll.opens_at, recurrence.timezone, timezone, ctx.now)
     if poll.state == PollStatus.SCHEDULED and opens_at != poll.opens_at:
         # Later rounds copy the duration by the local clock, and the zones may change their clocks on different days.
@@ -112,17 +112,11 @@ def move_to_timezone(ctx: Context, recurrence: PollRecurrence, timezone: str) ->
 def _continue_interrupted_series(ctx: Context) -> None:
     """Schedule a round of each series that a holiday has ended, if it has a date again."""
     for recurrence in poll_series.list_interrupted_recurrences(ctx.tx, ctx.group.id):
-        poll = _get_round(ctx, recurrence)
+        poll = ctx.tx.get_one(Poll, recurrence.poll_id)
         times = _find_times(ctx, poll, recurrence.series, recurrence.timezone)
         if times:
             recurrence.is_interrupted = False
             add_round(ctx, poll, recurrence, *times)
-
-
-def _get_round(ctx: Context, recurrence: PollRecurrence) -> Poll:
-    poll = polls.find_by_id(ctx.tx, recurrence.poll_id)
-    assert poll is not None, "a poll is never deleted"
-    return poll
 
 
 def _restore_duration(poll: Poll, recurrence: PollRecurrence) -> Poll:

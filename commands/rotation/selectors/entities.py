@@ -183,8 +183,7 @@ def get_member_available_for_turn(ctx: Context, turn: Turn, person: PersonRef) -
     if membership is None:
         raise not_found_error(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
     member = get_pool_member(ctx, turn.rotation, membership.participant_number)
-    if turn.find_holder(member.participant_number):
-        raise CommandError(Text("{name} is already assigned to this turn.", name=member.name))
+    permissions.require_not_assigned(turn, member)
     permissions.require_can_serve(ctx, turn, member)
     return member
 

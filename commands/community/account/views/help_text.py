@@ -13,7 +13,7 @@ from bot.framework.calls import button_for
 from bot.framework.commands import Command
 from bot.framework.modules import SWITCH_MODULES_PATH
 from bot.framework.signature import GROUP_PARAM, get_signature
-from bot.i18n import Bold, Code, Text, join_and
+from bot.i18n import Bold, Code, Text, join_and, to_text
 from bot.rendering.phrases import join_lines
 from commands.community.account.commands import ShowHelp, ShowInbox
 from commands.community.account.views.help_topics import HelpRow, HelpTerm
@@ -79,8 +79,8 @@ def render_topic_help(
         return render_command_help(commands[0], modules)
     shown, rest = _split_rows(commands)
     blocks: list[Block] = [
-        Heading(_format_code(f"/{noun}")),
-        FieldList(tuple((_format_code(f"/{declaration.path}"), declaration.description) for declaration in shown)),
+        Heading(to_text(Code(f"/{noun}"))),
+        FieldList(tuple((to_text(Code(f"/{declaration.path}")), declaration.description) for declaration in shown)),
     ]
     if rest:
         verbs = join_and(*(Code(declaration.path.partition(" ")[2]) for declaration in rest))
@@ -109,7 +109,7 @@ def render_term_help(term: HelpTerm, commands: Sequence[type[Command]]) -> Reply
 def render_command_help(command: type[Command], modules: frozenset[str]) -> Reply:
     """Render a command's description, visible parameters and example. `modules` are those that are listed."""
     blocks: list[Block] = [
-        Heading(_format_code(f"/{command.get_slash_name() or command.path}")),
+        Heading(to_text(Code(f"/{command.get_slash_name() or command.path}"))),
         Paragraph(command.description),
     ]
     params = [param for param in get_signature(command).params if param.name != GROUP_PARAM and not param.type.hidden]
@@ -131,10 +131,6 @@ def _split_rows(rows: Sequence[RowT]) -> tuple[Sequence[RowT], Sequence[RowT]]:
     """Split rows into those that are shown in full and those that are only named."""
     count = len(rows) if len(rows) <= MAX_ROWS_SHOWN_IN_FULL else ROWS_SHOWN_WHEN_SHORTENED
     return rows[:count], rows[count:]
-
-
-def _format_code(text: str) -> Text:
-    return Text("{code}", code=Code(text))
 
 
 def format_unknown_topic(topic: str, similar: Sequence[str]) -> Text:

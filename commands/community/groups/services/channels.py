@@ -11,6 +11,7 @@ from bot.framework.delivery_status import can_be_posted_again, explain_delivery_
 from bot.framework.events import ChannelAdded
 from bot.i18n import LongDate, Text, join_and
 from bot.ports.store import EmailQuota
+from commands.common.audit_log import log_group_event
 from commands.common.context import Context
 from commands.community.groups import notifications, permissions, selectors
 from commands.community.groups.commands import ManageChannels
@@ -164,8 +165,7 @@ def confirm_mailing_list(ctx: Context, code: str) -> tuple[GroupProfile, str]:
 
 def _log_channel_change(ctx: Context, change: str, channel: ChannelRef) -> None:
     facts = {"change": change, "channel": str(channel)}
-    actor = ctx.membership.participant_number
-    audit.append_entry(ctx.tx, ctx.group.id, GroupAudit.CHANNELS_CHANGED, ctx.now, actor=actor, facts=facts)
+    log_group_event(ctx, GroupAudit.CHANNELS_CHANGED, facts)
 
 
 def resend_failed_messages(ctx: Context) -> int:

@@ -16,13 +16,13 @@ from bot.errors import require_change
 from bot.framework.events import GroupHolidayChanged
 from bot.rendering.phrases import join_lines
 from bot.rendering.reply_json import serialize_text
+from commands.common.audit_log import log_group_event
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from commands.community.groups import notifications, selectors
 from commands.community.groups.domain import HolidayChange, HolidayUpdate
 from commands.community.groups.views import configuration
 from storage.account import change_notices
-from storage.audit import append_entry
 from storage.audit_kinds import GroupAudit
 from storage.engine.outbox import JobType, format_id_subject
 from storage.groups import groups
@@ -53,8 +53,7 @@ def set_holidays(ctx: Context, holidays: Breaks) -> HolidayUpdate:
         "value": "added" if added else "removed",
         "days": [period.serialize() for period in days],
     }
-    actor = ctx.membership.participant_number
-    seq = append_entry(ctx.tx, ctx.group.id, GroupAudit.SETTING_CHANGED, ctx.now, actor=actor, facts=facts)
+    seq = log_group_event(ctx, GroupAudit.SETTING_CHANGED, facts)
     ctx = replace(ctx, group_or_none=replace(ctx.group, holidays=holidays))
     reports = ctx.emit_event(GroupHolidayChanged(has_ended_early=not added and find_break(days, today) is not None))
     schedule_reminder(ctx, ctx.group)

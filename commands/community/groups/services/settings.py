@@ -16,12 +16,12 @@ from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, Nothin
 from bot.framework.calls import button_for
 from bot.framework.events import GroupTimezoneChanged
 from bot.i18n import Code, Text
+from commands.common.audit_log import log_group_event
 from commands.common.context import Context
 from commands.community.groups import domain, notifications, selectors
 from commands.community.groups.commands import MAX_STAKEHOLDER_NAME_LENGTH, UpdateGroupSettings
 from commands.community.groups.domain import SettingsChange, StakeholderChangePlan
 from commands.community.groups.services import holidays
-from storage.audit import append_entry
 from storage.audit_kinds import GroupAudit
 from storage.db.normalize import normalize_name
 from storage.digests import pinned_card
@@ -142,8 +142,7 @@ def _save_setting(ctx: Context, name: str, value: str) -> None:
 
 def _log_setting_change(ctx: Context, setting: str, value: AuditValue) -> None:
     facts = {"setting": setting, "value": value}
-    actor = ctx.membership.participant_number
-    append_entry(ctx.tx, ctx.group.id, GroupAudit.SETTING_CHANGED, ctx.now, actor=actor, facts=facts)
+    log_group_event(ctx, GroupAudit.SETTING_CHANGED, facts)
 
 
 def _plan_stakeholders(
@@ -181,8 +180,7 @@ def _apply_stakeholder_plan(ctx: Context, changes: StakeholderChangePlan) -> Non
             facts = {"from": existing.name, "to": wanted.name}
             existing.name = wanted.name
             existing.normalized_name = normalize_name(wanted.name)
-            actor = ctx.membership.participant_number
-            append_entry(tx, group.id, GroupAudit.STAKEHOLDER_RENAMED, ctx.now, actor=actor, facts=facts)
+            log_group_event(ctx, GroupAudit.STAKEHOLDER_RENAMED, facts)
     _log_setting_change(ctx, "stakeholders", [stakeholder.name for stakeholder in changes.resulting_stakeholders])
 
 

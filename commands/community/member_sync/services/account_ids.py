@@ -29,8 +29,7 @@ def _merge_people(ctx: Context, old_person_id: PersonId, new_person_id: PersonId
     tx = ctx.tx
     merging.lock_people(tx, old_person_id, new_person_id)
     for duplicate in merging.list_duplicate_memberships(tx, old_person_id, new_person_id):
-        new_member = memberships.find_member(tx, duplicate.membership_id)
-        assert new_member is not None, "the duplicate membership was just listed"
+        new_member = memberships.get_member(tx, duplicate.membership_id)
         old_member = memberships.find_latest_for_person(tx, new_member.group_id, old_person_id)
         assert old_member is not None, "both people have a membership in this group"
         group_ctx = presence.make_context_for_group(ctx, new_member.group_id)

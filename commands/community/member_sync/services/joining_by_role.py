@@ -181,8 +181,7 @@ def _add_mapped_member(
         personal={"name": (ctx.generate_key(), name)},
     )
     ctx.emit_event(MembersChanged((number,), joined_server_at=since))
-    member = memberships.find_member(tx, membership_id)
-    assert member is not None, "the membership was just saved"
+    member = memberships.get_member(tx, membership_id)
     if mapping.stakeholder is not None and mapping.stakeholder is not stakeholder:
         stakeholder_moves.request_move(ctx, member, mapping.stakeholder)
     return member

@@ -9,17 +9,17 @@ from collections.abc import Sequence
 from datetime import timedelta
 
 from bot.contracts.interactions import PlatformUserGroup
-from bot.domain.audit_chain import AuditKind
 from bot.domain.members import Role, RoleSyncMode
 from bot.errors import CommandError
 from bot.framework.events import MemberLeft
 from bot.framework.member_events import MemberDeactivated, RoleMappingAdded
 from bot.i18n import LazyText, Text
 from bot.rendering.user_groups import explain_lookup_failure
+from commands.common.audit_log import log_group_event
 from commands.common.context import Context
 from commands.common.offices import office_changes, office_guards, office_holders
 from commands.community.member_sync.services import joining_by_role
-from storage.audit import AuditSubject, append_entry, log_event
+from storage.audit import AuditSubject, log_event
 from storage.audit_kinds import MemberAudit, SyncAudit
 from storage.db.normalize import normalize_name
 from storage.groups import groups
@@ -66,7 +66,7 @@ def add_mapping(ctx: Context, event: RoleMappingAdded) -> None:
     tx.add(mapping)
     _update_sync_mode(ctx)
     facts = {"role": role.name, "stakeholder": event.stakeholder, "group_role": event.group_role.value}
-    _log_mapping_event(ctx, SyncAudit.ROLE_MAPPING_ADDED, facts)
+    log_group_event(ctx, SyncAudit.ROLE_MAPPING_ADDED, facts)
     joining_by_role.admit_role_holders(ctx, role)
     sync_requests.request_group_sync(tx, group.id, ctx.now + event.sync_delay)
 
@@ -78,7 +78,7 @@ def remove_mapping(ctx: Context, mapping: RoleMapping) -> None:
     for member in memberships.list_dependent_on_platform_role(ctx.tx, ctx.group.id, mapping.platform_role_id):
         end_dependent_membership(ctx, member)
     _update_sync_mode(ctx)
-    _log_mapping_event(ctx, SyncAudit.ROLE_MAPPING_REMOVED, {"role": mapping.name})
+    log_group_event(ctx, SyncAudit.ROLE_MAPPING_REMOVED, {"role": mapping.name})
 
 
 def replace_mapping(
@@ -89,7 +89,7 @@ def replace_mapping(
     role_mappings.delete_mapping(ctx.tx, old.id)
     memberships.replace_platform_role(ctx.tx, ctx.group.id, old.platform_role_id, role.platform_role_id)
     texts = ctx.emit_event(RoleMappingAdded(role, old.stakeholder_name, old.role, sync_delay))
-    _log_mapping_event(ctx, SyncAudit.ROLE_MAPPING_REMOVED, {"role": old.name})
+    log_group_event(ctx, SyncAudit.ROLE_MAPPING_REMOVED, {"role": old.name})
     return texts
 
 
@@ -170,8 +170,3 @@ def _get_or_add_stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
         match.is_closed = False
         match.position = len(stakeholders)
     return match.id
-
-
-def _log_mapping_event(ctx: Context, kind: AuditKind, facts: dict[str, str]) -> None:
-    actor = ctx.membership_or_none.participant_number if ctx.membership_or_none else None
-    append_entry(ctx.tx, ctx.group.id, kind, ctx.now, actor=actor, facts=dict(facts))

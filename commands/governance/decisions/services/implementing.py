@@ -33,7 +33,6 @@ from storage.account import delivery_log
 from storage.audit_kinds import DecisionAudit
 from storage.decisions.decisions import Decision
 from storage.engine.outbox import JobType
-from storage.members import memberships
 
 IMPLEMENTATION_UPDATE_REQUEST_JOB: Final = JobType[Decision]("decision request_progress", "decision")
 
@@ -167,7 +166,6 @@ def schedule_status_request(ctx: Context, parent: Decision, *, is_answered: bool
 def request_status_update(ctx: Context, parent: Decision, *, repeat: bool) -> None:
     """Ask all facilitators for a status update. With `repeat`, notify those who were asked before too."""
     parent.status_requested_at = ctx.now
-    for membership in memberships.list_facilitators(ctx.tx, parent.group_id):
-        delivery_log.schedule_notification_planning(
-            ctx.tx, membership.person_id, ctx.now, repeat=parent.key if repeat else ""
-        )
+    delivery_log.schedule_facilitator_notification_planning(
+        ctx.tx, parent.group_id, ctx.now, repeat=parent.key if repeat else ""
+    )

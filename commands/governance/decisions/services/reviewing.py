@@ -22,7 +22,6 @@ from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.digests import pinned_card
 from storage.engine import outbox
-from storage.members import memberships
 
 
 def schedule_review(ctx: Context, decision: Decision, when: datetime) -> None:
@@ -33,8 +32,7 @@ def schedule_review(ctx: Context, decision: Decision, when: datetime) -> None:
     seq = audit.log_event(ctx, DecisionAudit.REVIEW_SCHEDULED, decision, {"review": audit_chain.format_timestamp(when)})
     decision.mark_changed(seq, ctx.now)
     decision.review_at = when
-    for membership in memberships.list_facilitators(ctx.tx, decision.group_id):
-        delivery_log.schedule_notification_planning(ctx.tx, membership.person_id, when)
+    delivery_log.schedule_facilitator_notification_planning(ctx.tx, decision.group_id, when)
 
 
 def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:
@@ -78,8 +76,7 @@ def suspend_action_items(ctx: Context, decision: Decision, item_decisions: Itera
         for affected in (decision, *item_decisions)
     ):
         pinned_card.refresh_pinned_card(tx, group_id)
-        for membership in memberships.list_facilitators(tx, group_id):
-            delivery_log.schedule_notification_planning(tx, membership.person_id, ctx.now)
+        delivery_log.schedule_facilitator_notification_planning(tx, group_id, ctx.now)
 
 
 def end_suspension(ctx: Context, decision: Decision, *, cancel: bool) -> int:

@@ -34,7 +34,7 @@ from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
 from commands.polls.domain.versions import Amendment, Passage
 from commands.polls.views import versions
 from commands.polls.views.edit_notices import LARGE_CHANGE_NOTICE
-from commands.polls.views.labels import format_objection_author
+from commands.polls.views.labels import format_objection_author, make_details_button
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll
 
@@ -222,7 +222,7 @@ def _make_inbox_item(
         news=news,
         note=None if quote is None else Quote(format_text_or_erased_placeholder(quote, standalone=True)),
         row_button=buttons[0],
-        open_button=_make_details_button(objection),
+        open_button=make_details_button(objection.poll),
         short_id=objection.short_id,
         key=objection.key,
         group_id=objection.group_id,
@@ -239,10 +239,6 @@ def _format_response_deadline(poll: Poll) -> Text:
     if poll.is_draft or poll.ended_at:
         return Text("Please respond")
     return Text("Respond by {closes}", closes=ShortDateTime(poll.closes_at))
-
-
-def _make_details_button(objection: Objection) -> Button:
-    return button_for(Text("Details"), partial(ShowPoll, poll=objection.poll), objection.group_id)
 
 
 def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxItem:
@@ -275,7 +271,7 @@ def render_response_request(objection: Objection) -> InboxItem:
         news = Text("{name} maintains their objection.", name=name)
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=objection), objection.group_id)
     lead = _format_response_deadline(objection.poll)
-    return _make_inbox_item(objection, lead, news, respond, _make_details_button(objection), quote=objection.text)
+    return _make_inbox_item(objection, lead, news, respond, make_details_button(objection.poll), quote=objection.text)
 
 
 def render_emailed_comment_response_request(comment: Objection, *, can_escalate: bool) -> InboxItem:
@@ -350,7 +346,7 @@ def render_promised_edit_reminder(objection: Objection) -> InboxItem:
         Text("Please edit the proposal"),
         news,
         make_edit_poll_button(objection),
-        _make_details_button(objection),
+        make_details_button(objection.poll),
     )
 
 
@@ -359,7 +355,7 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
     poll = objection.poll
     latest = amendment.edits[-1]
     difference = versions.format_difference(amendment.passages)
-    details = _make_details_button(objection)
+    details = make_details_button(objection.poll)
     if not versions.fits_in_notification(amendment.passages):
         difference = LARGE_CHANGE_NOTICE
         details = versions.make_version_button(poll, poll.version_number)
@@ -382,7 +378,7 @@ def render_overruled_notice(objection: Objection) -> InboxItem:
     """Render the inbox item that tells an author that their objection was overruled, and why."""
     news = Text("{name} has overruled your objection.", name=format_participant(objection.ruled_by))
     item = _make_inbox_item(
-        objection, Text("Objection overruled"), news, _make_details_button(objection), quote=objection.ruling
+        objection, Text("Objection overruled"), news, make_details_button(objection.poll), quote=objection.ruling
     )
     return replace(item, policy=replace(item.policy, rank=Rank.NOTICE), sender_number=objection.ruled_by_number)
 
@@ -394,7 +390,7 @@ def render_objection_ended_notice_for_supporter(objection: Objection) -> InboxIt
         Text("{name} no longer objects", name=format_objection_author(objection)),
         Text("You had supported their objection."),
         button_for(Text("Object"), partial(RaiseObjection, poll=objection.poll), objection.group_id),
-        _make_details_button(objection),
+        make_details_button(objection.poll),
         quote=objection.text,
     )
     return replace(item, policy=policies.PRIVATE_OBJECTION)

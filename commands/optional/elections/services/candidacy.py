@@ -14,9 +14,10 @@ from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.offices import terms_of_office
 from commands.common.offices.elections import get_latest_election_poll
-from commands.optional.elections import permissions, selectors, views
+from commands.optional.elections import permissions, selectors
 from commands.polls.permissions import require_poll_open
 from commands.polls.services.notices import refresh_poll_card
+from commands.polls.views.labels import make_details_button
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import ElectionAudit
@@ -36,8 +37,7 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str) -> None:
     tx = ctx.tx
     permissions.require_nominations_open(ctx, poll)
     election = elections.get_for_poll(tx, poll)
-    member = memberships.find_member(tx, ctx.membership.id)
-    assert member is not None, "the caller is a member of the group"
+    member = memberships.get_member(tx, ctx.membership.id)
     permissions.require_eligible_candidate(ctx, poll, election, member)
     candidates = elections.list_candidates(tx, election.id)
     existing = selectors.find_own_candidacy(ctx, candidates)
@@ -77,7 +77,7 @@ def nominate_member(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
     if nominee is not None and nominee.is_standing:
         raise CommandError(
             Text("{name} is already a candidate.", name=member.name),
-            buttons=(views.make_details_button(poll),),
+            buttons=(make_details_button(poll),),
         )
     if nominee is not None and (nominee.nomination_seq or nominee.status != CandidateStatus.NOT_STANDING):
         text = Text("{name} has already been nominated. It is up to them whether to accept.", name=member.name)

@@ -14,11 +14,12 @@ from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.offices import office_guards, office_holders, terms_of_office
 from commands.common.offices.elections import get_latest_election_poll
-from commands.optional.elections import domain, permissions, views
+from commands.optional.elections import domain, permissions
 from commands.optional.elections.commands import ElectedRole, OpenElection
 from commands.polls.selectors.charter_limits import get_min_poll_duration
 from commands.polls.services.opening.binding_polls import open_nominations
 from commands.polls.services.opening.quotas import require_daily_quota
+from commands.polls.views.labels import make_details_button
 from storage import audit
 from storage.account import delivery_log
 from storage.audit_kinds import ElectionAudit
@@ -105,7 +106,7 @@ def _open_nominations(
     for latest in earlier_polls:
         if latest.ended_at is None or binding_polls.has_unbroken_tie(tx, latest):
             text = Text("An election for this role is already in progress.")
-            raise CommandError(text, buttons=(views.make_details_button(latest),))
+            raise CommandError(text, buttons=(make_details_button(latest),))
     if is_established and is_short and not passes_guard(office_guards.require_can_appoint, ctx, election.role):
         text = Text("This group’s coordinators are elected by its members. Allow at least one week for nominations.")
         raise invalid_argument_error("closes", text)
