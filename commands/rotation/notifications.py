@@ -222,11 +222,7 @@ def render_platform_role_update(context: MessageContext[UnitOfWork]) -> MessageC
     if role is None or role.address != context.address:
         return None
 
-    running = (
-        turn
-        for turn in turns.list_in_state(tx, rotation.group_id, TurnStatus.RUNNING)
-        if turn.rotation_id == rotation.id
-    )
+    running = (turn for turn in turns.list_running(tx, rotation.group_id) if turn.rotation_id == rotation.id)
     holders = [holder for turn in running for holder in turn.holders]
     accounts = (
         account

@@ -72,7 +72,7 @@ def list_unconfirmed_turns(context: SummaryContext[UnitOfWork]) -> Iterable[Summ
 
 def list_pinned_card_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a pinned-card line for each running turn that has a holder."""
-    for turn in turns.list_in_state(context.tx, context.group.id, TurnStatus.RUNNING):
+    for turn in turns.list_running(context.tx, context.group.id):
         if turn.holders:
             yield SummaryItem(turn.starts_at, labels.format_pinned_card_line(turn))
 

@@ -280,12 +280,12 @@ def list_ending_after(session: Session, group_id: int, now: datetime) -> list[Tu
     return _list_turns(session, _ENDING_AFTER, group_id=group_id, at=now)
 
 
-_IN_STATE = _TURNS.where(col(Turn.group_id) == sa.bindparam("group_id"), col(Turn.state) == sa.bindparam("state"))
+_RUNNING = _TURNS.where(col(Turn.group_id) == sa.bindparam("group_id"), col(Turn.state) == TurnStatus.RUNNING)
 
 
-def list_in_state(session: Session, group_id: int, state: TurnStatus) -> list[Turn]:
-    """List a group's turns that have this status."""
-    return _list_turns(session, _IN_STATE, group_id=group_id, state=state)
+def list_running(session: Session, group_id: int) -> list[Turn]:
+    """List a group's running turns."""
+    return _list_turns(session, _RUNNING, group_id=group_id)
 
 
 _IS_UNFINISHED = make_in_condition(col(Turn.state), (TurnStatus.PLANNED, TurnStatus.ASSIGNED, TurnStatus.RUNNING))

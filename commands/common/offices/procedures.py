@@ -26,7 +26,7 @@ from storage.decisions.decisions import Decision
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.rotation import turns
-from storage.rotation.turns import Turn, TurnStatus
+from storage.rotation.turns import Turn
 from storage.session import UnitOfWork
 
 _STAFFING_AUDIT_KINDS: Final = (
@@ -177,7 +177,7 @@ class StaffingHistory:
         entries = audit.list_entries_since_first_about(tx, group_id, subjects, kinds)
         if not any(entry.kind in _ROTATION_AUDIT_KINDS for entry in entries):
             return cls(entries, ())
-        running = turns.list_in_state(tx, group_id, TurnStatus.RUNNING)
+        running = turns.list_running(tx, group_id)
         return cls(entries, [turn for turn in running if turn.rotation.role == Role.FACILITATOR.value])
 
     def list_appointees(

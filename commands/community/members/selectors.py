@@ -41,7 +41,7 @@ from storage.groups.tables import StakeholderGroup
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.rotation import turns
-from storage.rotation.turns import AssigneeStatus, TurnStatus
+from storage.rotation.turns import AssigneeStatus
 from storage.session import UnitOfWork
 
 
@@ -430,7 +430,7 @@ def format_newcomer_guide_hint(tx: UnitOfWork, group_id: int, newcomer: int) -> 
     """
     names = [
         assignee.participant.name
-        for turn in turns.list_in_state(tx, group_id, TurnStatus.RUNNING)
+        for turn in turns.list_running(tx, group_id)
         if _is_guide(turn.rotation.role)
         for assignee in turn.holders
         if assignee.participant_number != newcomer and assignee.state != AssigneeStatus.AWAY

@@ -120,8 +120,9 @@ def _restore_returned_voters(ctx: Context, numbers: Sequence[ParticipantNumber])
         roll_entry = voter_rolls.find_by_number(tx, poll.id, number)
         assert roll_entry is not None, "a departed voter stays on the roll"
         if departed.exclusion == ExclusionReason.LEFT_UNCOUNTED:
-            roll = add_voter_to_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
-            poll.roll_sizes = roll
+            poll.roll_sizes = add_voter_to_sizes(
+                poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available
+            )
         alternates.clear_voter_exclusion(tx, poll.id, departed.membership_id)
         log_poll_event(ctx, poll, PollAudit.VOTER_RETURNED, None, {"participant": number})
 
@@ -153,8 +154,9 @@ def merge_roll_entries_after_claim(ctx: Context, event: PlaceholderMembershipCla
             poll_items.delete_voter_ballots_and_recusals(tx, poll.id, old.membership_id)
         objections.transfer_from_alternate(tx, poll.id, event.old_participant_number, event.new_participant_number)
         voter_rolls.remove_from_roll(tx, poll.id, old.membership_id)
-        roll = remove_voter_from_sizes(poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available)
-        poll.roll_sizes = roll
+        poll.roll_sizes = remove_voter_from_sizes(
+            poll.roll_sizes, roll_entry.stakeholder, available=roll_entry.is_available
+        )
         log_poll_event(
             ctx,
             poll,

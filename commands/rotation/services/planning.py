@@ -223,7 +223,7 @@ def _update_temporary_facilitator_roles(ctx: Context, group_id: int) -> None:
     Raises:
         CommandError: The caller would take it from somebody who may have to rule on their dispute.
     """
-    running = turns.list_in_state(ctx.tx, group_id, TurnStatus.RUNNING)
+    running = turns.list_running(ctx.tx, group_id)
     running = [turn for turn in running if turn.ends_at > ctx.now and turn.rotation.role == FACILITATOR_ROLE_NAME]
     holder_numbers = {holder.participant_number for turn in running for holder in turn.holders}
     if ctx.membership_or_none:

@@ -157,7 +157,7 @@ async def test_cover_replaces_only_the_first_absent_holder(world: World, away_co
     actors = await create_group(world, members=ROTATION_MEMBERS)
     await actors[0].send(f"{CREATE_ROTATION_LINE} holders:2")
     await world.advance_to(FIRST_TURN_START + DAY)
-    (turn,) = await world.read_db(lambda tx: turns.list_in_state(tx, 1, turns.TurnStatus.RUNNING))
+    (turn,) = await world.read_db(lambda tx: turns.list_running(tx, 1))
     assert turn.backup_number is not None
     backup = actors[turn.backup_number - 1]
     for holder in turn.holders[:away_count]:

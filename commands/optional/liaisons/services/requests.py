@@ -18,7 +18,6 @@ from commands.optional.liaisons.commands import ReferLiaisonRequest, RespondToLi
 from commands.optional.liaisons.services import transitions
 from commands.optional.liaisons.services.transitions import LiaisonRequestChanges
 from storage import action_items
-from storage.action_items import ActionItemStatus
 from storage.optional import liaisons, subgroups
 from storage.optional.liaisons import LiaisonEventKind, LiaisonRequest, LiaisonSide, LiaisonStatus
 from storage.optional.subgroups import LiaisonTargetGroup
@@ -187,9 +186,7 @@ def assign_action_item_to_helper(ctx: Context, offer: LiaisonRequest, text: str)
     """Take up the offer of a member of the caller's group, by running the command that adds an action item."""
     assert offer.helper_number is not None, "only offers of help are requested"
     text = _get_help_text(ctx, offer, text)
-    own_items = action_items.list_created_by(
-        ctx.tx, ctx.group.id, ActionItemStatus.OPEN, ctx.membership.participant_number
-    )
+    own_items = action_items.list_open_created_by(ctx.tx, ctx.group.id, ctx.membership.participant_number)
     if any(item.text == text and offer.helper_number in item.assignee_numbers for item in own_items):
         raise CommandError(_ALREADY_REQUESTED_TEXT)
     return ctx.run_command(partial(AddActionItem, text=text, who=by_number(offer.helper_number)))
