@@ -6,10 +6,9 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.domain.disclosures import DisclosureQuestion
-from bot.ids import PersonId
 from storage.db.session import Session
 from storage.groups.modules import select_records
-from storage.groups.tables import MEMBERSHIP_NOT_ENDED_CONDITION, Group, Membership
+from storage.groups.tables import Group
 
 
 class ParticipationPolicy(NamedTuple):
@@ -39,12 +38,6 @@ def get_policy(session: Session, group_id: int) -> ParticipationPolicy:
     """Return a group's participation policy."""
     (row,) = session.read_all(_POLICY, group_id=group_id)
     return ParticipationPolicy(*row)
-
-
-def list_member_person_ids(session: Session, group_id: int) -> list[PersonId]:
-    """List the person id of each current member."""
-    query = select(col(Membership.person_id)).where(Membership.group_id == group_id, MEMBERSHIP_NOT_ENDED_CONDITION)
-    return list(session.exec(query).all())
 
 
 RECORD_QUERIES = (select_records(col(Group.id), col(Group.terms) != ""),)

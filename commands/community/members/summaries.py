@@ -42,7 +42,5 @@ def list_moves(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:
         facts = json.loads(entry.body)["facts"]
         name: LazyText = Text("A member")
         if not context.is_for_outsider:
-            name = format_name_or_placeholder(
-                audit.find_participant_name(context.tx, group_id, facts["participant"]) or ""
-            )
+            name = format_name_or_placeholder(audit.get_participant_name(context.tx, group_id, facts["participant"]))
         yield SummaryItem(entry.created_at, move_views.format_logged_move(entry.kind, name, facts["from"], facts["to"]))

@@ -36,7 +36,7 @@ def show_external_recipients(ctx: Context, command: ListRecipients) -> Reply:
             )
         else:
             assert recipient.owner_number is not None, "a recipient without an owner is paused"
-            owner = audit.find_participant_name(tx, group.id, recipient.owner_number) or ""
+            owner = audit.get_participant_name(tx, group.id, recipient.owner_number)
             text = Text(
                 "{recipient}: active, set up by {name}.",
                 recipient=format_recipient_label(recipient),

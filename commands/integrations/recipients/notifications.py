@@ -34,7 +34,7 @@ def explain_why_recipient_is_paused(tx: UnitOfWork, group_id: int, recipient: Ex
     return Text(
         "{recipient}: paused because {name}, who set it up, has left the group. Resume delivery?",
         recipient=label,
-        name=audit.find_participant_name(tx, group_id, recipient.owner_number) or "",
+        name=audit.get_participant_name(tx, group_id, recipient.owner_number),
     )
 
 

@@ -44,9 +44,7 @@ def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
             seq = candidate.nomination_seq
             assert seq is not None, "they have been nominated"
             (entry,) = audit.list_non_ballot_entries_between(tx, election.group_id, seq - 1, seq + 1, 1)
-            nominator = ""
-            if entry.actor_number is not None:
-                nominator = audit.find_participant_name(tx, election.group_id, entry.actor_number) or ""
+            nominator = audit.get_participant_name(tx, election.group_id, entry.actor_number)
             reason = audit.find_personal_value(tx, election.group_id, seq, "reason") or ""
             item = views.render_nomination_inbox_item(poll, seq, nominator, reason)
             yield replace(item, sender_number=entry.actor_number)

@@ -10,7 +10,6 @@ from commands.optional.policies import views
 from storage import audit, disclosures
 from storage.account import delivery_log
 from storage.audit_kinds import PolicyAudit
-from storage.charters import policies
 from storage.charters.policies import ParticipationPolicy
 from storage.digests import pinned_card
 from storage.groups import groups
@@ -45,7 +44,7 @@ def _ask_members(ctx: Context, before: ParticipationPolicy, policy: Participatio
         added.add(DisclosureQuestion.INTEREST)
     if added.isdisjoint((DisclosureQuestion.INTEREST, DisclosureQuestion.CAPACITY)):
         return
-    person_ids = policies.list_member_person_ids(ctx.tx, ctx.group.id)
+    person_ids = delivery_log.list_member_person_ids(ctx.tx, ctx.group.id)
     if DisclosureQuestion.INTEREST in added:
         disclosures.request_statements_from_all_members(ctx.tx, ctx.group.id, ctx.now)
     delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)

@@ -63,8 +63,8 @@ def render_party_excluded(context: MessageContext[UnitOfWork]) -> MessageContent
     short_ids = [Code(dispute.decision.short_id) for dispute in disputes if dispute.has_participant(participant)]
     if not short_ids or entry.actor_number is None:
         return None
-    actor = format_name_or_placeholder(audit.find_participant_name(tx, group_id, entry.actor_number) or "")
-    name = format_name_or_placeholder(audit.find_participant_name(tx, group_id, participant) or "")
+    actor = format_name_or_placeholder(audit.get_participant_name(tx, group_id, entry.actor_number))
+    name = format_name_or_placeholder(audit.get_participant_name(tx, group_id, participant))
     change = Text("{actor} has made {name} an observer.", actor=actor, name=name)
     if entry.kind == MemberAudit.REMOVED:
         change = Text("{actor} has removed {name} from the group.", actor=actor, name=name)
@@ -78,9 +78,9 @@ def render_party_excluded(context: MessageContext[UnitOfWork]) -> MessageContent
 
 def _describe_office_change(tx: UnitOfWork, group_id: int, entry: audit.AuditEntry) -> LazyText:
     facts = json.loads(entry.body)["facts"]
-    name = Bold(format_name_or_placeholder(audit.find_participant_name(tx, group_id, facts["participant"]) or ""))
+    name = Bold(format_name_or_placeholder(audit.get_participant_name(tx, group_id, facts["participant"])))
     actor = (
-        format_name_or_placeholder(audit.find_participant_name(tx, group_id, entry.actor_number) or "")
+        format_name_or_placeholder(audit.get_participant_name(tx, group_id, entry.actor_number))
         if entry.actor_number
         else None
     )

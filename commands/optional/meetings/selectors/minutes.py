@@ -158,9 +158,7 @@ def _list_minute_lines(
         elif entry.seq in notes:
             yield MinuteEntry(_parse_facts(entry.body).get("topic", current_position), notes.pop(entry.seq)[1])
         elif entry.kind in line_makers:
-            name = ""
-            if entry.actor_number is not None:
-                name = audit.find_participant_name(tx, meeting.group_id, entry.actor_number) or ""
+            name = audit.get_participant_name(tx, meeting.group_id, entry.actor_number)
             line = line_makers[entry.kind](tx, meeting.group_id, entry.subject, name)
             if line is None:
                 continue
@@ -232,7 +230,7 @@ def load_approved_minutes(tx: UnitOfWork, meeting: Meeting, *, is_member: bool) 
             return arg
         field, _, number = arg.removeprefix(PLACEHOLDER_PREFIX).partition(" ")
         if field == NAME_PLACEHOLDER_FIELD:
-            return audit.find_participant_name(tx, meeting.group_id, ParticipantNumber(int(number))) or Text("Someone")
+            return audit.get_participant_name(tx, meeting.group_id, ParticipantNumber(int(number))) or Text("Someone")
         return audit.find_personal_value(tx, meeting.group_id, int(number), field) or Text("(text erased)")
 
     blocks = deserialize_reply(minutes.text if is_member else minutes.public_text).blocks
