@@ -5,10 +5,12 @@ from __future__ import annotations
 import logging
 import re
 import ssl
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from typing import Final
 
 from bot.blocks import Paragraph
+from bot.errors import GatewayError
 from bot.framework.error_replies import make_error_reference
 from bot.i18n import Text
 from bot.rendering.truncation import truncate_text
@@ -36,6 +38,16 @@ def find_certificate_remedy(error: BaseException | None) -> str | None:
             " variable SSL_CERT_FILE to its certificate."
         )
     return find_certificate_remedy(error.__cause__) if error else None
+
+
+@contextmanager
+def suppress_permanent_errors() -> Iterator[None]:
+    """Ignore a platform's rejection that a retry would not change. Temporary errors still propagate."""
+    try:
+        yield
+    except GatewayError as error:
+        if not error.permanent:
+            raise
 
 
 def log_error_with_reference(log: logging.Logger, message: str, action: str, error: BaseException | None = None) -> str:

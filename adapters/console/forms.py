@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from adapters.console.layout import wrap_text
 from adapters.console.terminal import LineStyle, Terminal
 from bot.contracts.arguments import join_list, split_list
-from bot.contracts.interactions import FieldType, Form, FormField, UserLocale, list_param_names_of_field
+from bot.contracts.interactions import FieldType, Form, FormField, UserLocale
 from bot.i18n import Code, LazyText, Text
 from bot.rendering.formatter import format_plain_text
 
@@ -34,10 +34,8 @@ async def prompt_form(terminal: Terminal, form: Form) -> dict[str, str]:
         terminal.write(_format_wrapped(form.note, terminal, locale), LineStyle.NOTE)
     hint = Text("Press Enter to keep the value shown or skip a field. Press Ctrl-C to cancel without saving.")
     terminal.write(_format_wrapped(hint, terminal, locale), LineStyle.NOTE)
-    names = {param for field in form.fields for param in list_param_names_of_field(field.name)}
-    for error in form.field_errors:
-        if error.field not in names:
-            terminal.write(_format_wrapped(error.text, terminal, locale), LineStyle.ERROR)
+    for error in form.general_errors:
+        terminal.write(_format_wrapped(error.text, terminal, locale), LineStyle.ERROR)
     return {field.name: await _prompt_field(terminal, field, locale) for field in form.fields}
 
 

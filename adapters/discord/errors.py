@@ -36,6 +36,8 @@ THREAD_ALREADY_CREATED_ERROR_CODE: Final = 160004
 """Error code: the message already has a thread."""
 NO_MUTUAL_GUILDS_ERROR_CODE: Final = 50278
 """Error code: the bot and the user share no guild. Either of them may have been removed."""
+UNKNOWN_MEMBER_ERROR_CODE: Final = 10007
+"""The only error code that proves that a user has left. 10004, 50001 and 50278 can mean that the bot has."""
 _OPENING_DMS_TOO_FAST: Final = 40003
 """Error code: the bot is opening direct messages too fast."""
 _DEFAULT_RETRY_SECONDS: Final = 60.0

@@ -130,18 +130,15 @@ class ForumPosts:
 
     async def _update_post(self, post_id: str, changes: Mapping[str, Any]) -> bool:
         """Update a post. Return False if Discord rejects this permanently, because the change is optional."""
-        try:
-            await self._call_api(Route("PATCH", _CHANNEL_ROUTE, channel_id=post_id), dict(changes))
-        except DiscordApiError as error:
-            if not error.permanent:
-                raise
-            return False
-        return True
+        return await self._call_unless_rejected(Route("PATCH", _CHANNEL_ROUTE, channel_id=post_id), dict(changes))
 
     async def delete_post(self, post_id: str) -> bool:
         """Delete a post with all its messages. Return False if Discord rejects this permanently."""
+        return await self._call_unless_rejected(Route("DELETE", _CHANNEL_ROUTE, channel_id=post_id))
+
+    async def _call_unless_rejected(self, route: Route, body: dict[str, Any] | None = None) -> bool:
         try:
-            await self._call_api(Route("DELETE", _CHANNEL_ROUTE, channel_id=post_id))
+            await self._call_api(route, body)
         except DiscordApiError as error:
             if not error.permanent:
                 raise

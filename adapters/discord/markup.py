@@ -12,7 +12,13 @@ from adapters.discord.terminology import PLAIN_MARKUP, apply_discord_terminology
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale
 from bot.i18n import LazyText, ShortDateArg, ShortDay
-from bot.rendering.formatter import EmojiMarkup, format_badge_label, format_block_quote, format_date_with_city
+from bot.rendering.formatter import (
+    EmojiMarkup,
+    format_badge_label,
+    format_block_quote,
+    format_date_with_city,
+    render_text_with_urls,
+)
 
 PLATFORM: Final = "discord"
 
@@ -161,12 +167,7 @@ def escape_markdown(text: str) -> str:
     """Escape text so that Discord shows it literally. URLs are left intact."""
     if text.isalnum():  # Fast path: most input is a single word or name.
         return text
-    parts = []
-    last = 0
-    for url in _URL.finditer(text):
-        parts += [_escape_segment(text[last : url.start()]), url[0]]
-        last = url.end()
-    return "".join((*parts, _escape_segment(text[last:])))
+    return render_text_with_urls(text, _URL, _escape_segment, lambda url: url)
 
 
 def _escape_segment(text: str) -> str:

@@ -11,7 +11,7 @@ from typing import Final, TypeVar
 
 import discord
 
-from adapters.discord.errors import REQUEST_ERRORS
+from adapters.discord.errors import REQUEST_ERRORS, UNKNOWN_MEMBER_ERROR_CODE
 from adapters.discord.internals import get_role_ids
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
@@ -30,8 +30,6 @@ MEMBERS_INTENT_ADVICE: Final = (
 )
 SYNC_CHECK_AND_LOOKUP_INTERVALS_SECONDS: Final = (SYNC_CHECK_INTERVAL_SECONDS, 1.0)
 """Seconds between checks for pending sync requests, and between two member lookups."""
-UNKNOWN_MEMBER_ERROR_CODE: Final = 10007
-"""The only error code that proves that a user has left. 10004, 50001 and 50278 can mean that the bot has."""
 MEMBER_QUERY_BATCH_SIZE: Final = 100
 """User ids per gateway member query. A query by id needs no privileged intent."""
 MAX_MEMBERS_FETCHED_INDIVIDUALLY: Final = 20

@@ -6,14 +6,13 @@ from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, Final
 
 from adapters.common.role_grants import RoleGrants
-from adapters.discord.errors import DiscordApiError
+from adapters.discord.errors import UNKNOWN_MEMBER_ERROR_CODE, DiscordApiError
 from adapters.discord.internals import Route
 from bot.addresses import ROLE_CHANNEL_PREFIX, AccountRef, ChannelRef, MessageRef
 from bot.delivery_failures import DeliveryFailure
 
 _MEMBER_ROUTE: Final = "/guilds/{guild_id}/members/{user_id}"
 _MEMBER_ROLE_ROUTE: Final = f"{_MEMBER_ROUTE}/roles/{{role_id}}"
-_UNKNOWN_MEMBER: Final = 10007
 
 ApiCall = Callable[[Route], Awaitable[Any]]
 
@@ -44,7 +43,7 @@ async def _is_member_without_role(call_api: ApiCall, role: ChannelRef, user_id: 
     try:
         member = await call_api(Route("GET", _MEMBER_ROUTE, guild_id=role.workspace, user_id=user_id))
     except DiscordApiError as error:
-        if error.code == _UNKNOWN_MEMBER:
+        if error.code == UNKNOWN_MEMBER_ERROR_CODE:
             return False
         raise
     return role.channel.removeprefix(ROLE_CHANNEL_PREFIX) not in member["roles"]
@@ -55,7 +54,7 @@ async def _update_member_role(call_api: ApiCall, method: str, role: ChannelRef, 
     try:
         await call_api(Route(method, _MEMBER_ROLE_ROUTE, guild_id=role.workspace, user_id=user_id, role_id=role_id))
     except DiscordApiError as error:
-        if error.code == _UNKNOWN_MEMBER:
+        if error.code == UNKNOWN_MEMBER_ERROR_CODE:
             return  # The user has left the guild.
         if error.permanent and error.failure is None:
             error.failure = DeliveryFailure.NO_CHANNEL  # The role has been deleted.

@@ -10,8 +10,8 @@ from collections.abc import Awaitable, Callable
 from datetime import datetime
 from typing import Any, Final
 
+from adapters.common.errors import suppress_permanent_errors
 from adapters.discord.bot_permissions import VIEW_CHANNEL_PERMISSION
-from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
 from bot.addresses import ChannelRef, MessageRef
 from bot.contracts.interactions import MessageContent
@@ -44,7 +44,7 @@ async def upsert_event(
         GatewayError: A request failed temporarily. Permanent rejections are ignored.
     """
     event_id = previous.message if previous is not None else ""
-    try:
+    with suppress_permanent_errors():
         if not event_id and await _is_public_channel(call_api, channel_ref):
             event_id = await _find_event_id(call_api, channel_ref, content) if content.may_be_duplicate else ""
             if not event_id:
@@ -55,9 +55,6 @@ async def upsert_event(
         elif event_id:
             body = {"status": _ACTIVE} if _has_started(content) else _make_event_payload(content)
             await call_api(Route("PATCH", _EVENT_ROUTE, guild_id=channel_ref.workspace, event_id=event_id), body)
-    except DiscordApiError as error:
-        if not error.permanent:
-            raise
     return MessageRef(channel_ref, event_id)
 
 
@@ -65,11 +62,8 @@ async def delete_event(call_api: ApiCall, event: MessageRef) -> None:
     """Delete the event if there is one, ignoring permanent rejections."""
     if not event.message:
         return
-    try:
+    with suppress_permanent_errors():
         await call_api(Route("DELETE", _EVENT_ROUTE, guild_id=event.channel.workspace, event_id=event.message))
-    except DiscordApiError as error:
-        if not error.permanent:
-            raise
 
 
 async def _is_public_channel(call_api: ApiCall, channel_ref: ChannelRef) -> bool:

@@ -41,7 +41,7 @@ from bot.errors import GatewayError
 from bot.framework.payloads import encode_payload
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
-from bot.i18n import LazyText, Plural, ShortDateArg, ShortDateTime, ShortDay, Text, TextArg, map_text_args
+from bot.i18n import LazyText, Plural, ShortDateArg, Text, remove_times_of_day
 from bot.ports.clock import Clock
 from bot.ports.gateways import CheckResult, MessageSearchUnsupportedError
 from bot.ports.store import T, TrackedEmail, UnavailableError
@@ -623,11 +623,7 @@ def _format_subject(content: MessageContent) -> str:
     """Format a subject without times of day. If it is too long, only the title is shortened."""
     if content.notification_text is None:
         return render_push_notification_text(content, EmailSubjectMarkup())
-
-    def remove_time(argument: TextArg) -> TextArg:
-        return ShortDay(argument.instant) if isinstance(argument, ShortDateTime) else argument
-
-    return format_one_line(map_text_args(content.notification_text, remove_time), content.locale, MAX_SUBJECT_LENGTH)
+    return format_one_line(remove_times_of_day(content.notification_text), content.locale, MAX_SUBJECT_LENGTH)
 
 
 def _truncate_subject(subject: str) -> str:

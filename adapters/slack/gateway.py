@@ -15,6 +15,7 @@ from typing import Any, Final
 
 from slack_sdk.web.async_client import AsyncWebClient
 
+from adapters.common.errors import suppress_permanent_errors
 from adapters.common.pagination import EMPTIED_PAGE_NOTICE, MAX_MESSAGE_PAGES, mark_errors_as_partial_delivery
 from adapters.common.role_grants import RoleGrants
 from adapters.slack.directory import UNKNOWN_USER_ERROR_CODES, call_with_retry, parse_profile
@@ -54,7 +55,7 @@ class SlackGateway:
     async def probe(self, address_prefix: str) -> None:
         """Check with `auth.test` that a workspace is reachable, and raise `GatewayError` if it is not."""
         channel = ChannelRef.parse(address_prefix)
-        with self._translate_errors(channel, f"{channel.workspace} auth.test"):
+        with self._translate_errors(f"{channel.workspace} auth.test"):
             await (await self._workspaces.get_client(channel.workspace)).auth_test()
 
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
@@ -66,7 +67,7 @@ class SlackGateway:
         if channel.is_platform_role:
             return await self._update_user_group(channel, content.accounts_to_hold_role, None)
         self._check_rate_limit(str(channel.without_thread))
-        with self._translate_errors(channel, f"{channel.workspace} auth.test"):
+        with self._translate_errors(f"{channel.workspace} auth.test"):
             await self._workspaces.load_workspace_url(channel.workspace)
         parent_ts = (
             PageIds.parse(content.reply_to.message).first_message_ts if content.reply_to and not channel.thread else ""
@@ -122,7 +123,7 @@ class SlackGateway:
     async def pin(self, message: MessageRef) -> None:
         """Pin a message to its channel."""
         channel = message.channel
-        with self._translate_errors(channel, f"{channel.workspace} pins.add"):
+        with self._translate_errors(f"{channel.workspace} pins.add"):
             client = await self._workspaces.get_client(channel.workspace)
             await client.pins_add(channel=channel.channel, timestamp=PageIds.parse(message.message).first_message_ts)
 
@@ -138,14 +139,14 @@ class SlackGateway:
         wanted = {account.user for account in accounts}
         granted = self._role_grants.get_user_ids(role, previous)
         try:
-            with self._translate_errors(role, limit_key):
+            with self._translate_errors(limit_key):
                 workspace = await self._find_workspace_of_user_group(role.workspace, group_id)
                 client = await self._workspaces.get_client(role.workspace, workspace=workspace)
                 current = set((await client.usergroups_users_list(usergroup=group_id))["users"])
                 added = {user for user in wanted - current if await _can_join_user_groups(client, role.workspace, user)}
             members = ((current - (granted - wanted)) | added) or current
             if members != current:
-                with self._role_grants.track_attempt(role, added), self._translate_errors(role, limit_key):
+                with self._role_grants.track_attempt(role, added), self._translate_errors(limit_key):
                     await client.usergroups_users_update(usergroup=group_id, users=",".join(sorted(members)))
         except GatewayError as error:
             if error.permanent:  # A workspace administrator can grant the permission.
@@ -207,13 +208,9 @@ class SlackGateway:
         ids = PageIds.parse(message.message)
         channel = message.channel
         for ts in (*ids.overflow_message_timestamps, ids.first_message_ts):
-            try:
-                with self._translate_errors(channel, f"{channel.workspace} chat.delete"):
-                    client = await self._workspaces.get_client(channel.workspace)
-                    await client.chat_delete(channel=ids.dm_conversation_id or channel.channel, ts=ts)
-            except GatewayError as error:
-                if not error.permanent:
-                    raise
+            with suppress_permanent_errors(), self._translate_errors(f"{channel.workspace} chat.delete"):
+                client = await self._workspaces.get_client(channel.workspace)
+                await client.chat_delete(channel=ids.dm_conversation_id or channel.channel, ts=ts)
 
     async def _post_remaining_pages(
         self, channel: ChannelRef, ids: PageIds, pages: Sequence[RenderedMessage], content: MessageContent
@@ -234,11 +231,8 @@ class SlackGateway:
         """Reduce a post permanently to one message, truncated if necessary, and blank its other pages."""
         await self._update_page(channel, ids, ids.first_message_ts, (await self._render_pages(channel, content, 1))[0])
         for ts in ids.overflow_message_timestamps:
-            try:
+            with suppress_permanent_errors():
                 await self._update_page(channel, ids, ts, _render_blank_page(content))
-            except GatewayError as error:
-                if not error.permanent:
-                    raise
         return replace(ids, overflow_message_timestamps=(), is_limited_to_one_page=True)
 
     async def _post_page(
@@ -259,7 +253,7 @@ class SlackGateway:
                 # Otherwise only the thread's followers would see it. Slack cannot broadcast it later.
                 kwargs["reply_broadcast"] = True
         self._rate_limiter.block_for_seconds(str(channel.without_thread))
-        with self._translate_errors(channel, str(channel.without_thread)):
+        with self._translate_errors(str(channel.without_thread)):
             client = await self._workspaces.get_client(channel.workspace)
             response = await client.chat_postMessage(**kwargs)
         return str(response.get("channel") or ""), str(response.get("ts") or "")
@@ -268,7 +262,7 @@ class SlackGateway:
         limit_key = f"{channel.workspace} chat.update"
         try:
             self._check_rate_limit(limit_key)
-            with self._translate_errors(channel, limit_key):
+            with self._translate_errors(limit_key):
                 client = await self._workspaces.get_client(channel.workspace)
                 await client.chat_update(
                     channel=ids.dm_conversation_id or channel.channel,
@@ -297,7 +291,7 @@ class SlackGateway:
             raise GatewayError("not yet: Slack takes one message a second", retry_after=delay)
 
     @contextmanager
-    def _translate_errors(self, channel: ChannelRef, limit_key: str) -> Iterator[None]:
+    def _translate_errors(self, limit_key: str) -> Iterator[None]:
         try:
             yield
         except NotInstalledError as not_installed:

@@ -53,6 +53,7 @@ class SlackMemberEvents:
         """Report the change that a Slack event describes to the engine, or ignore it if it is irrelevant."""
         event = get_nested_object(body, "event")
         interaction = parse_event(installation.team_id, body)
+        workspace = ChannelRef(PLATFORM, installation.team_id, "")
         match event.get("type"):
             case "member_joined_channel" if interaction.user_id == installation.bot_user_id:
                 await self._send_request(interaction, "workspace open", interaction.channel_ref)
@@ -65,7 +66,6 @@ class SlackMemberEvents:
             case "user_change":
                 user = get_nested_object(event, "user")
                 account = await self._directory.resolve_account(installation.team_id, str(user.get("id") or ""))
-                workspace = ChannelRef(PLATFORM, installation.team_id, "")
                 self._directory.invalidate_profile(installation.team_id, account.user)
                 info = parse_profile(user, installation.team_id).to_platform_info(
                     MemberStatus(account, not user.get("deleted"))
@@ -74,7 +74,6 @@ class SlackMemberEvents:
             case "subteam_members_changed":
                 await self._report_user_group_change(interaction, installation, event)
             case "subteam_updated" if (group := get_nested_object(event, "subteam")).get("date_delete"):
-                workspace = ChannelRef(PLATFORM, installation.team_id, "")
                 await self._send_request(
                     interaction, "workspace deleted", workspace, {"roles": str(group.get("id") or "")}
                 )

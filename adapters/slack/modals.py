@@ -111,14 +111,12 @@ def render_form_modal(form: Form, origin: ModalOrigin, *, users_as_text: bool = 
     under **More options** has a value, so that nothing is submitted unseen.
     """
     locale = form.locale
-    names = {param for field in form.fields for param in list_param_names_of_field(field.name)}
     blocks: list[Json] = []
     if form.subtitle is not None:
         question = format_mrkdwn(form.subtitle, locale)
         blocks += split_into_section_blocks(question if set("*`") & set(question) else f"*{question}*")
-    for error in form.field_errors:
-        if error.field not in names:
-            blocks += split_into_section_blocks(format_mrkdwn(error.text, locale))
+    for error in form.general_errors:
+        blocks += split_into_section_blocks(format_mrkdwn(error.text, locale))
     if any(field.is_advanced and (field.value or field.error) for field in form.fields):
         origin = replace(origin, is_expanded=True)
     fields = _list_shown_fields(form, is_expanded=origin.is_expanded)

@@ -16,16 +16,15 @@ from fastapi.routing import APIRoute
 from starlette.convertors import StringConvertor, register_url_convertor
 from starlette.requests import cookie_parser
 
+from adapters.common.errors import log_error_with_reference
 from adapters.common.http import get_path, get_query
 from adapters.web.http.client_limits import ClientLimitError
 from adapters.web.views.layout import PageLayout
 from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import find_timezone
-from bot.framework.error_replies import make_error_reference
 from bot.i18n import Text
 from bot.i18n.catalog import find_supported_language
 from bot.ports.store import UnavailableError
-from bot.system import generate_key
 
 log = logging.getLogger(__name__)
 
@@ -99,8 +98,7 @@ def _render_error(layout: PageLayout, locale: UserLocale, error: Exception) -> R
         log.error("store unavailable: %s", error, extra={"action": "store_unavailable"})
         title = Text("Convenor is temporarily unavailable")
         return layout.render_message(locale, title, Text("Try again in a minute."), status=503)
-    reference = make_error_reference(generate_key())
-    log.error("internal error in a page, reference %s", reference, exc_info=error, extra={"action": "fault"})
+    reference = log_error_with_reference(log, "internal error in a page", "fault", error)
     advice = Text("If the error continues, give the operator this reference: {reference}", reference=reference)
     return layout.render_message(locale, Text("An unexpected error occurred"), advice, status=500)
 

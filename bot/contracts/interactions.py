@@ -604,6 +604,12 @@ class Form:
     hidden_values: tuple[tuple[str, str], ...] = ()
     """The values of hidden parameters that are submitted with the form, such as the text version that it showed."""
 
+    @property
+    def general_errors(self) -> list[FieldError]:
+        """The errors that belong to none of its fields."""
+        names = {name for field in self.fields for name in list_param_names_of_field(field.name)}
+        return [error for error in self.field_errors if error.field not in names]
+
     def map_fields(self, transform: Callable[[FormField], FormField]) -> Form:
         """Return a copy with every field transformed.
 

@@ -239,6 +239,11 @@ def make_plural_from_trusted_source(singular: str, plural: str, n: int, args: Ma
     return Plural(singular, plural, n=n, **args)
 
 
+def remove_times_of_day(message: LazyText) -> LazyText:
+    """Return a copy of a message in which every short date and time is only a day."""
+    return map_text_args(message, lambda arg: ShortDay(arg.instant) if isinstance(arg, ShortDateTime) else arg)
+
+
 def map_text_args(message: LazyText, transform: Callable[[TextArg], TextArg]) -> LazyText:
     """Return a copy of a message with `transform` applied to every leaf argument, at any depth."""
 

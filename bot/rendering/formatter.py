@@ -9,6 +9,7 @@ from __future__ import annotations
 import logging
 import re
 import unicodedata
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from fractions import Fraction
@@ -455,6 +456,18 @@ _NOW = Text("now")
 
 
 # User input
+
+
+def render_text_with_urls(
+    text: str, url_pattern: re.Pattern[str], render_text: Callable[[str], str], render_url: Callable[[str], str]
+) -> str:
+    """Apply `render_url` to each URL in a text, and `render_text` to the parts before, between and after them."""
+    parts = []
+    position = 0
+    for url in url_pattern.finditer(text):
+        parts += [render_text(text[position : url.start()]), render_url(url[0])]
+        position = url.end()
+    return "".join((*parts, render_text(text[position:])))
 
 
 def sanitize_text(text: str) -> str:

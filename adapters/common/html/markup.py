@@ -27,6 +27,7 @@ from bot.rendering.formatter import (
     is_repeated_time,
     localize_date_argument,
     localize_datetime,
+    render_text_with_urls,
 )
 
 _PLAIN = PlainMarkup()
@@ -77,12 +78,7 @@ class HtmlMarkup:
             return text
         if "://" not in text:
             return escape(text)
-        written = []
-        position = 0
-        for match in _URL.finditer(text):
-            written += [escape(text[position : match.start()]), render_inline("user_link", match[0])]
-            position = match.end()
-        return "".join((*written, escape(text[position:])))
+        return render_text_with_urls(text, _URL, escape, lambda url: render_inline("user_link", url))
 
     def render_code(self, text: str, locale: UserLocale) -> str:
         """Render a short id as a link to its page, and other code with `command_renderer`.

@@ -148,9 +148,7 @@ class LinkSigner:
 
     def read_email_address(self, tx: Any, account: AccountRef) -> str:
         """Return the account's email address, or "" if it is unknown or cannot be decrypted."""
-        with suppress(UnavailableError):  # The address was encrypted with another key.
-            return (self.vault and self.vault.get_in_transaction(tx, EMAIL_ADDRESS_NAMESPACE, str(account))) or ""
-        return ""
+        return self._read_from_vault(tx, EMAIL_ADDRESS_NAMESPACE, str(account))
 
     def count_join_requests_from_same_network(self, account: AccountRef) -> int:
         """Count the accounts that asked to join from this account's network in the last 24 hours."""
@@ -158,39 +156,32 @@ class LinkSigner:
 
     def save_secret(self, tx: Any, key: str, value: str) -> None:
         """Store a command's secret in the vault."""
-        assert self.vault is not None, "the vault is set at start-up"
-        self.vault.put_in_transaction(tx, COMMAND_SECRETS_NAMESPACE, key, value)
+        self._get_vault().put_in_transaction(tx, COMMAND_SECRETS_NAMESPACE, key, value)
 
     def read_secret(self, tx: Any, key: str) -> str:
         """Return a command's secret, or "" if it is missing or cannot be decrypted."""
-        with suppress(UnavailableError):
-            return (self.vault and self.vault.get_in_transaction(tx, COMMAND_SECRETS_NAMESPACE, key)) or ""
-        return ""
+        return self._read_from_vault(tx, COMMAND_SECRETS_NAMESPACE, key)
 
     def list_accounts_by_email(self, tx: Any, address: str) -> Sequence[AccountRef]:
         """List the accounts that the vault finds under an email address."""
-        assert self.vault is not None, "the vault is set at start-up"
         return [
             AccountRef.parse(ref)
-            for ref in self.vault.list_keys_by_email_in_transaction(tx, EMAIL_ADDRESS_NAMESPACE, address)
+            for ref in self._get_vault().list_keys_by_email_in_transaction(tx, EMAIL_ADDRESS_NAMESPACE, address)
         ]
 
     def save_email_address(self, tx: Any, account: AccountRef, address: str) -> None:
         """Store the account's email address in the vault."""
-        assert self.vault is not None, "the vault is set at start-up"
-        self.vault.put_in_transaction(tx, EMAIL_ADDRESS_NAMESPACE, str(account), address)
+        self._get_vault().put_in_transaction(tx, EMAIL_ADDRESS_NAMESPACE, str(account), address)
 
     def save_previous_email_address(
         self, tx: Any, account: AccountRef, key: str, address: str, until: datetime
     ) -> None:
         """Store a replaced email address until a given day, so that the change can be reversed."""
-        assert self.vault is not None, "the vault is set at start-up"
-        self.vault.put_in_transaction(tx, _make_previous_namespace(key, until), str(account), address)
+        self._get_vault().put_in_transaction(tx, _make_previous_namespace(key, until), str(account), address)
 
     def find_previous_email_address(self, tx: Any, account: AccountRef, key: str, until: datetime) -> str | None:
         """Return the email address that a change replaced, or None."""
-        assert self.vault is not None, "the vault is set at start-up"
-        return self.vault.get_in_transaction(tx, _make_previous_namespace(key, until), str(account))
+        return self._get_vault().get_in_transaction(tx, _make_previous_namespace(key, until), str(account))
 
     def make_event_url(self, group_id: int, uid: str) -> str:
         """Return the URL that downloads one of a group's calendar events."""
@@ -200,6 +191,15 @@ class LinkSigner:
         """Return the URL that reverses a change of email address."""
         token = self.sign(RevertEmailClaims(key))
         return f"{self.url}{REVERT_EMAIL_URL_PREFIX}{token}"
+
+    def _get_vault(self) -> Vault:
+        assert self.vault is not None, "the vault is set at start-up"
+        return self.vault
+
+    def _read_from_vault(self, tx: Any, namespace: str, key: str) -> str:
+        with suppress(UnavailableError):  # The value was encrypted with another key.
+            return (self.vault and self.vault.get_in_transaction(tx, namespace, key)) or ""
+        return ""
 
 
 def _make_previous_namespace(key: str, until: datetime) -> str:

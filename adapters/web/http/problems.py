@@ -12,10 +12,9 @@ from fastapi import Response
 from fastapi.exceptions import RequestValidationError
 from starlette.exceptions import HTTPException
 
+from adapters.common.errors import log_error_with_reference
 from bot.domain.schemas import Schema
-from bot.framework.error_replies import make_error_reference
 from bot.ports.store import UnavailableError
-from bot.system import generate_key
 
 log = logging.getLogger(__name__)
 
@@ -131,13 +130,7 @@ def convert_error(error: Exception) -> ApiError:
             detail = "Convenor cannot connect to its database. Please try again shortly."
             return ApiError(ProblemCode.UNAVAILABLE, detail, headers={"Retry-After": "60"})
         case _:
-            reference = make_error_reference(generate_key())
-            log.error(
-                "internal error in the API, reference %s",
-                reference,
-                exc_info=error,
-                extra={"action": "fault"},
-            )
+            reference = log_error_with_reference(log, "internal error in the API", "fault", error)
             return ApiError(ProblemCode.INTERNAL_ERROR, f"Something went wrong. Reference: {reference}")
 
 

@@ -88,12 +88,6 @@ class FormView:
         return (form.preview is not None or has_changing_field) and form.find_field("own_mail") is None
 
     @property
-    def general_errors(self) -> list[FieldError]:
-        """The errors that belong to none of its fields."""
-        names = {name for field in self.form.fields for name in list_param_names_of_field(field.name)}
-        return [error for error in self.form.field_errors if error.field not in names]
-
-    @property
     def opens_more_options(self) -> bool:
         """Whether "More options" has an error, or a value that must stay in view after a page load."""
         is_reloaded = bool(self.form.field_errors) or self.inputs.get(REFRESH_INPUT) == "preview"
