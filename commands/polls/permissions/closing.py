@@ -136,11 +136,6 @@ def _require_cancellation_reversible(ctx: Context, poll: Poll) -> None:
     kinds = {change.kind for change in changes}
     if poll.state != PollStatus.CANCELLED or kinds.isdisjoint((PollChangeKind.CANCELLED, PollChangeKind.UNDONE)):
         raise CommandError(Text("This poll has not been cancelled."), buttons=(make_repeat_poll_button(poll),))
-    if not poll.is_draft and ctx.now >= poll.closes_at:
-        raise undo_expired_error(
-            Text("The extension cannot be undone, because the original deadline has passed."),
-            make_repeat_poll_button(poll),
-        )
     if poll.ended_at is None or ctx.now - poll.ended_at >= UNDO_PERIOD:
         raise undo_expired_error(UNDO_PERIOD_PASSED, make_repeat_poll_button(poll))
     # Otherwise a proposer could hide a poll until it is too late to object.

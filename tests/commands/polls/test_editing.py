@@ -251,6 +251,15 @@ async def test_cancellation_cannot_be_undone_after_an_hour(world: World) -> None
     assert "New poll" in (await ana.click("Repeat poll", expect="prompt")).text
 
 
+async def test_cancellation_cannot_be_undone_after_the_deadline(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll open "Adopt?" closes:"in 2 hours"')
+    await world.advance(minutes=90)
+    await ana.send("/poll P-1 cancel")
+    await world.advance(minutes=30)
+    assert "cannot be reopened" in (await ana.click("Undo", expect="refusal")).text
+
+
 async def test_early_close_error_is_the_same_without_a_poll_id(world: World) -> None:
     ana, *_ = await open_one_poll(world)
     await ana.send('/poll P-1 cancel "too early"')
