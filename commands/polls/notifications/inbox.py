@@ -80,7 +80,8 @@ def list_voter_and_proposer_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     """Yield inbox items for the polls that await the caller's vote, and for their own polls that need action."""
     on_roll, proposed = voters.list_open_polls(ctx.tx, ctx.person_id)
     awaiting = list_awaiting_polls(ctx, on_roll)
-    items = [item for poll, voter in awaiting for item in _list_vote_items(ctx, poll, voter)]
+    batch_ids = tuple(poll.id for poll, _ in awaiting)
+    items = [item for poll, voter in awaiting for item in _list_vote_items(ctx, poll, voter, batch_ids)]
     yield from items
     incomplete_ids = {poll.id for poll, voter in awaiting if not voter.has_voted}
     last_call_keys = {item.key for item in items if item.policy.rank is Rank.LAST_CALL}
@@ -131,12 +132,12 @@ def _make_last_call_notice(ctx: Context, poll: Poll) -> InboxItem:
     )
 
 
-def _list_vote_items(ctx: Context, poll: Poll, voter: Voter) -> Iterator[InboxItem]:
+def _list_vote_items(ctx: Context, poll: Poll, voter: Voter, batch_ids: tuple[int, ...]) -> Iterator[InboxItem]:
     """Yield a voter's item. A vote entered for somebody who is mentioned gets a second one, which names nothing."""
     is_mention = poll.group_id in ctx.mention_group_ids
     is_entered = voter.has_voted and voter.entered_by_number is not None
     if is_mention or not is_entered:
-        request = get_call_to_vote(ctx.tx, poll, voter, ignores_vote=is_vote_ignored(ctx, poll))
+        request = get_call_to_vote(ctx.tx, poll, voter, ignores_vote=is_vote_ignored(ctx, poll), batch_ids=batch_ids)
         policy = _choose_policy(ctx, request, voter)
         if is_mention and not poll.is_binding:  # Only **Remind voters** mentions them.
             policy = replace(policy, speed=Speed.DIGEST, needs_deadline_reminder=False)

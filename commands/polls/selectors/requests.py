@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from bot.domain.delivery_log import NEWS_PERIOD
 from bot.ids import ParticipantNumber
@@ -42,21 +43,26 @@ def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> 
     return [(poll, voter) for poll, voter in on_roll if ctx.now < poll.closes_at and is_awaiting(poll, voter)]
 
 
-def get_call_to_vote(tx: UnitOfWork, poll: Poll, voter: Voter | None, *, ignores_vote: bool = False) -> CallToVote:
+def get_call_to_vote(
+    tx: UnitOfWork, poll: Poll, voter: Voter | None, *, ignores_vote: bool = False, batch_ids: tuple[int, ...] = ()
+) -> CallToVote:
     """Collect what a voter is told about an open poll, or the whole channel if `voter` is None.
 
-    A secret vote is always ignored, unless somebody else has entered it.
+    A secret vote is always ignored, unless somebody else has entered it. `batch_ids` are the ids of all polls
+    in a list that has this one. Their changes are read together.
     """
     represented = voter.represented_participant_number if voter else None
     entered_by = voter.entered_by_number if voter and voter.has_voted and not ignores_vote else None
     if ignores_vote or (poll.rules.is_secret and not entered_by):
         voter = None
     has_news = voter is None or voter.changed_seq or poll.last_call
+    poll_ids = batch_ids or (poll.id,)
+    list_changes = partial(poll_changes.list_changes_by_poll, tx, poll_ids)
     return CallToVote(
         poll=poll,
         group=people.get_group(tx, poll.group_id),
         proposer_name=get_participant_name(tx, poll, poll.proposer_number),
-        changes=poll_changes.list_changes(tx, poll.id) if has_news else (),
+        changes=tx.read_once((CallToVote, poll_ids), list_changes)[poll.id] if has_news else (),
         silent_names=list_unheard_groups(tx, poll),
         voter=voter,
         amendment=find_amendment(tx, poll, voter),
