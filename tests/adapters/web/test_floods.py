@@ -271,7 +271,7 @@ async def test_200_people_on_one_network_can_join(site: Site) -> None:
     letters = {str(email["To"]): email for email in site.mail_server.take_emails()}
     assert len(letters) == 200
     form = await visitor.get(get_email_link(letters["a199@example.org"]))
-    assert "Welcome" in (await visitor.click("Join", form, **{"f-stakeholder": "government"})).visible_text
+    assert "Member joined" in (await visitor.click("Join", form, **{"f-stakeholder": "government"})).visible_text
 
 
 async def test_email_backlog_is_bounded_and_drops_only_the_flooding_network() -> None:

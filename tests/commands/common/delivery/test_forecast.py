@@ -57,7 +57,7 @@ async def test_settings_name_the_route(world: World) -> None:
 
 def parse_promise(reply: str) -> datetime:
     match = re.search(r"notified by \w+ (\d+) Dec, (\d+):(\d+)", reply)
-    assert match
+    assert match, reply
     day, hour, minute = map(int, match.groups())
     return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
 
@@ -77,7 +77,8 @@ async def test_promised_time_is_the_time_of_sending(pooled_database_url: str, se
             await world.advance(minutes=random.choice((1, 7, 7, 7, 400, 1900)))
             due_at = world.now + timedelta(hours=random.choice((60, 100, 300)))
             reply = await ana.send(f'/action add "Chapter {number}" who:@ben due:"{due_at:%Y-%m-%d %H:%M} UTC"')
-            promises[f"Chapter {number}"] = parse_promise(reply.text)
+            if "ben will not be notified in time" not in reply.text:  # Ana may have reached the sender's limit.
+                promises[f"Chapter {number}"] = parse_promise(reply.text)
         await world.advance(days=8)
 
         for title, promised_at in promises.items():

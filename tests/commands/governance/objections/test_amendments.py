@@ -180,6 +180,6 @@ async def test_debian_init_system_vote_gives_the_published_result(world: World) 
         ranking = " > ".join(" = ".join(str(option + 1) for option in level) for level in ballot.tiers)
         votes.append(voter.make_request(f'/vote P-2 "{ranking}"'))
     await asyncio.gather(*map(world.dispatch, votes))
-    assert "425 of 425 members voted." in "".join((await advance_past_election(world)).posts)
+    assert "425 of 425 voted." in "".join((await advance_past_election(world)).posts)
     assert await get_item_text(world, "2") == ("Systemd but we support exploring alternatives", "")
     assert len(await list_audit_facts(world, "objection.responded")) == 7

@@ -311,7 +311,7 @@ async def open_large_election(world: World, voters: int, seats: int) -> list[Act
     await people[0].send(line)
     for person in people[1:12]:
         await world.dispatch(person.make_request('/election nominate P-1 "Me"'), expect="success")
-    assert f"0 of {voters} voted" in (await advance_past_election(world)).get_post()
+    assert f"Turnout: 0 of {voters}" in (await advance_past_election(world)).get_post()
     return people
 
 
@@ -328,7 +328,7 @@ async def test_kubernetes_2023_election_gives_the_published_result(world: World)
     """There were 712 eligible voters, 11 candidates and 209 ballots. D, F, J and K were elected."""
     people = await open_large_election(world, 712, 4)
     await cast_rankings(world, people[:209], KUBERNETES[1]["ballots"])
-    assert "209 of 712 members voted." in "".join((await advance_past_election(world)).posts)
+    assert "209 of 712 voted." in "".join((await advance_past_election(world)).posts)
     assert await get_term_ends(world, Role.FACILITATOR) == dict.fromkeys(("m4", "m6", "m10", "m11"), "2028")
 
 
