@@ -25,7 +25,7 @@ from commands.digests.domain import WEEK
 from commands.digests.notifications.issues import render_digest
 from commands.digests.selectors.content import collect_digest
 from commands.digests.selectors.schedules import get_reader_timezone
-from storage.account import notifications
+from storage.account import delivery_log, notifications
 from storage.account.notifications import NotificationSettings
 from storage.digests import schedules, subscriptions
 from storage.digests.schedules import DigestIssue, DigestSchedule
@@ -106,10 +106,15 @@ def _find_local_period_start(
     """
     issues = schedules.list_issues_by_number(ctx.tx, schedule).values()
     sent_keys = _list_sent_keys(ctx.tx, ctx.person_id)
-    ends = _parse_ends(sent_keys, schedule.group_id) - {end}
-    ends.update(issue.period_end for issue in issues if issue.key in sent_keys)
-    if ends:
-        return max(ends) if end - max(ends) >= MIN_DIGEST_INTERVAL else None
+    local_ends = _parse_ends(sent_keys, schedule.group_id) - {end}
+    held_keys = [entry.entity_key for entry in delivery_log.list_planned_notifications(ctx.tx, ctx.person_id)]
+    issue_ends = {issue.period_end for issue in issues if issue.key in (*sent_keys, *held_keys)}
+    if any(end - other < MIN_DIGEST_INTERVAL for other in local_ends) or any(
+        other >= min(end, group_end) for other in issue_ends
+    ):
+        return None
+    if ends := local_ends | issue_ends:
+        return max(ends)
     # Their first digest begins where the group's does, or at that hour on their clock if it is ahead.
     lead = max(group_end - end, timedelta())
     boundaries = (schedule.period_end, *(issue.period_start for issue in issues))

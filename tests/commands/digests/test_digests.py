@@ -8,6 +8,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.errors import ErrorCode
+from bot.ports.queues import QueuePriority
 from tests.support.harness import Actor, InteractionResult, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts
@@ -128,6 +129,37 @@ async def test_change_of_zone_on_the_digests_day_neither_repeats_nor_loses_it(
     digests += list_digests(await ana.send(f"/settings zone:{after}"))
     digests += list_digests(await world.advance(days=9))
     assert [text.count("No result") for text in digests] == result_counts
+
+
+async def test_digest_is_not_repeated_on_a_clock_that_is_a_whole_day_behind(world: World) -> None:
+    """A reader also changes clocks in an upgrade from 0.1.0, which sent every digest on the group's."""
+    ana, ben, *_ = await create_group(world)
+    await ana.send("/group settings zone:Pacific/Auckland")
+    await open_weekly_poll(ben, "Tea?", "in 10 days")
+    assert len(list_digests(await world.advance_to(local_to_utc("Pacific/Auckland", 2026, 12, 7, 10, 0)))) == 1
+    await open_weekly_poll(ben, "Coffee?", "in 10 days")
+    await ana.send("/settings zone:Pacific/Honolulu")
+    assert not [text for text in (await world.advance(days=3)).list_dms("ana") if "Audit log hash" in text]
+
+
+async def test_daily_digest_is_not_skipped_on_a_clock_that_is_ahead(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/digest schedule "every weekday 9:00"')
+    await world.advance_to(local_to_utc("UTC", 2026, 12, 2, 8, 0))
+    await open_weekly_poll(ben, "Tea?", "in 2 hours")
+    await world.advance(hours=3)
+    await ana.send("/settings zone:Asia/Tokyo")
+    thursday = await world.advance_to(local_to_utc("Asia/Tokyo", 2026, 12, 3, 9, 0))
+    assert [text for text in thursday.list_dms("ana") if "Audit log hash" in text and "No result" in text]
+
+
+async def test_issue_that_awaits_the_planner_survives_a_change_of_zone(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await open_weekly_poll(ben, "Tea?", "in 10 days")
+    await world.advance_to(local_to_utc("UTC", 2026, 12, 7, 8, 59))
+    world.simulation.clock.advance(timedelta(minutes=1))
+    await world.app.scheduler.run_due_jobs(lowest_priority=QueuePriority.NORMAL)
+    assert len(list_digests(await ana.send("/settings zone:Asia/Tokyo"))) == 1
 
 
 async def test_tie_is_listed_as_not_decided(world: World) -> None:
