@@ -52,3 +52,18 @@ async def test_a_queued_item_is_planned_again_if_its_key_changes(empty_database_
         await site.world.advance(seconds=0)
 
     assert (2, "disclose capacity 1") in read_waiting(database)
+
+
+@pytest.mark.parametrize("was_near", [False, True])
+def test_meeting_is_announced_unless_it_was_near(empty_database_url: str, *, was_near: bool) -> None:
+    """Version 0.1.0 told members of a meeting only in the days before it."""
+    database = Database(empty_database_url)
+    now = load_dump(database, "0.1.0")
+    if not was_near:
+        with database.begin_schema_change() as connection:
+            connection.execute(sa.text("DELETE FROM notification WHERE short_id = 'M-1'"))
+
+    migrate_database(database, now)
+
+    announced = [row["title"] for row in read_rows(database)["meeting"] if row["announced_at"]]
+    assert announced == ([] if was_near else ["Weekly tea"])

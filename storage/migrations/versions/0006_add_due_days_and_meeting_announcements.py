@@ -16,6 +16,11 @@ depends_on = None
 
 def upgrade() -> None:
     op.add_column("meeting", sa.Column("announced_at", sa.DateTime(timezone=True), nullable=True))
+    # Version 0.1.0 announced a meeting only when it was near. Those that it has not reached become news now.
+    op.execute(
+        "UPDATE meeting SET announced_at = (SELECT max(created_at) FROM audit_entry WHERE group_id = meeting.group_id)"
+        " WHERE state = 'planned' AND key NOT IN (SELECT entity_key FROM notification)"
+    )
     with op.batch_alter_table("action_item", table_kwargs={"sqlite_autoincrement": True}) as batch_op:
         batch_op.add_column(sa.Column("due_timezone", sa.String(), nullable=True))
         batch_op.add_column(sa.Column("first_id", sa.Integer(), nullable=True))
