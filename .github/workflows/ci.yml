@@ -37,6 +37,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          fetch-depth: 0 # The test of upgrades runs earlier releases.
       - run: .ci/run ${{ matrix.tasks }}
         env:
           PYTHON: python${{ matrix.python }}

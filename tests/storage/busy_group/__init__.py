@@ -1,0 +1,1 @@
+"""The history that each release plays before it is upgraded."""
