@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from itertools import pairwise
 from pathlib import Path
 
 from playwright.async_api import Locator, Page, expect
@@ -38,6 +39,8 @@ class Step:
 
     label: str
     value: str | None
+    next_label: str
+    """The label of the following step, which tells the menus of a page apart."""
 
 
 @frozen
@@ -57,7 +60,8 @@ def list_tasks(guide: Path) -> list[Task]:
     text = guide.read_text(encoding="utf-8")
     tasks = []
     for task in TASK.finditer(text):
-        steps = [Step(step[1] or step[3], step[2]) for step in _STEP.finditer(task["browser"])]
+        found = [(step[1] or step[3], step[2]) for step in _STEP.finditer(task["browser"])]
+        steps = [Step(label, value, after) for (label, value), (after, _) in pairwise([*found, ("", None)])]
         picture = _PICTURE.match(text, task.end())
         drawing = _DRAWING.match(text, task.end())
         tasks.append(
@@ -79,7 +83,11 @@ async def open_overview_as_amina(page: Page, demo_url: str) -> None:
 async def follow_step(page: Page, step: Step) -> None:
     """Carry out a step in the open dialog or menu, or else on the page, and wait for the response."""
     scope = page.locator("dialog[open], :popover-open, body:not(:has(dialog[open], :popover-open))")
-    name = re.compile(rf"^\s*{re.escape(step.label).replace('⋯', '(Options for|More actions)')}(?!\w)")
+    if step.label == "⋯":
+        menu_id = await scope.locator("[popover]", has_text=step.next_label).first.get_attribute("id")
+        await scope.locator(f'[popovertarget="{menu_id}"]').click()
+        return
+    name = re.compile(rf"^\s*{re.escape(step.label)}(?!\w)")
     if step.value is not None:
         await _fill_field(scope.get_by_label(name).and_(page.locator("input, textarea, select")), step.value)
         return
