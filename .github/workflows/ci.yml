@@ -41,6 +41,7 @@ jobs:
       - run: .ci/run ${{ matrix.tasks }}
         env:
           PYTHON: python${{ matrix.python }}
+          CONVENOR_REQUIRE_HISTORY: "1"
 
   # This job has not run yet: it was written without access to a Mac.
   macos:
