@@ -101,7 +101,7 @@ class Room:
                 await asyncio.sleep(CARD_INTERVAL_SECONDS)
                 poll = await self._open(http, "/harmattan/P-1")
                 voted = await self._open(http, *poll.get_submission("Yes"))
-                self.outcomes["voted"] += "You voted Yes" in voted.visible_text
+                self.outcomes["voted"] += "Your vote: Yes" in voted.visible_text
             except (ClientError, TimeoutError):
                 self.outcomes["refused"] += 1
             finally:

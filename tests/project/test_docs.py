@@ -286,7 +286,7 @@ import sys
 import pytest
 from storage.migrations.__main__ import main
 main("Add memos")
-plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout -p no:cacheprovider"
+plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout -p syrupy -p no:cacheprovider"
 sys.exit(pytest.main(["-q", "--timeout=0", *plugins.split(), *sys.argv[1:]]))  # The outer test has the time limit.
 """
 _TUTORIAL_TESTS = ("tests/commands/community/memos/test_memos.py",)

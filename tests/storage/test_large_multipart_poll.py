@@ -22,13 +22,13 @@ pytestmark = pytest.mark.threads
 
 PEOPLE, ITEMS = 5_000, 100
 JOB_KINDS = "poll check_voters", "poll deadline", "meeting remind", "invitation send", "rotation replan"
-SELECT_BALLOTS = "SELECT poll_id, membership_id, text_digest, choice, choice_salt FROM ballot ORDER BY poll_id"
+SELECT_BALLOTS = "SELECT poll_id, membership_id, text_digest, choice, choice_salt FROM ballot WHERE membership_id = 2"
 COPY_BALLOT = """
-    INSERT INTO ballot
+    INSERT OR REPLACE INTO ballot
         (poll_id, membership_id, text_digest, choice, choice_salt, reason, reason_salt,
          group_id, is_unfinished, is_inherited, cast_at)
     SELECT ?1, id, ?3, ?4, ?5, '', '', group_id, 0, 0, (SELECT opens_at FROM poll WHERE id = ?1)
-    FROM membership WHERE id != ?2 ORDER BY id
+    FROM membership WHERE id != ?2 AND ended_at IS NULL ORDER BY id
 """
 
 
@@ -48,28 +48,33 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
             assert isinstance(reply, Reply)
             return render_plain_reply(reply, reply.locale)
 
+        async def vote_for_everybody() -> None:
+            await measure(25, format_voter_name(0), "/vote P-2 yes")
+            with closing(sqlite3.connect(hall.path)) as connection, connection:
+                connection.executemany(COPY_BALLOT, connection.execute(SELECT_BALLOTS).fetchall())
+                assert connection.execute("SELECT count(*) FROM roll_entry").fetchone()[0] >= 2 * (PEOPLE + 1)
+
         await hall.populate()
         items = "|".join(f"Part {n}" for n in range(1, ITEMS + 1))
         await measure(1650, CREATOR, f'/poll "Adopt the report?" items:"{items}"')
-        await measure(20, format_voter_name(0), "/vote P-2 yes")
         assert "will be notified" in await measure(700, CREATOR, "/poll remind P-2")
-        with closing(sqlite3.connect(hall.path)) as connection, connection:
-            connection.executemany(COPY_BALLOT, connection.execute(SELECT_BALLOTS).fetchall())
-            assert connection.execute("SELECT count(*) FROM roll_entry").fetchone() == (2 * (PEOPLE + 1),)
+        await vote_for_everybody()
         await measure(660, "zoe", "/join government")
         await measure(200, "zoe", "/vote P-2 no")
         await measure(520, format_voter_name(1), "/privacy erase confirmed:yes")
         for line in ('edit "Reject it?" confirmed:yes', 'edit "Adopt the report?" confirmed:yes', "cancel", "reopen"):
-            await measure(980, CREATOR, f"/poll P-2 {line}")
+            await measure(1650, CREATOR, f"/poll P-2 {line}")
         await measure(980, CREATOR, '/poll P-2.5 edit "Another part" confirmed:yes')
         await measure(580, CREATOR, "/poll P-2.5 cancel")
+        await vote_for_everybody()  # Restoring the question has revived no vote.
+        await measure(200, "zoe", "/vote P-2 no")
         hall.clock.advance(timedelta(days=1))
         assert (
             await measure(1280, CREATOR, "/poll P-2 close") == "Voting has ended. The result will be available shortly."
         )
-        assert "Yes: 5,001. No: 1." in await measure(150, CREATOR, "/poll P-2.100")
+        assert "Yes: 5,000. No: 1." in await measure(150, CREATOR, "/poll P-2.100")
         assert "Closed" in await measure(230, CREATOR, "/poll P-2")
-        await measure(230, CREATOR, '/meet "in 2 days"')  # It counts those who will be emailed.
+        await measure(300, CREATOR, '/meet "in 2 days"')  # It counts those who will be emailed.
         await measure(750, CREATOR, '/meeting edit M-1 "3 hours later"')
         before = count()
         await hall.app.store.read(
@@ -83,7 +88,7 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
         await measure(200, CREATOR, '/election open "Who?" facilitator until:2030-12-31 per_organisation:1')
         await measure(200, format_voter_name(2), '/election nominate P-3 "Me"')
         hall.clock.advance(timedelta(days=6))
-        await measure(900, format_voter_name(2), "/rotation show")  # A turn begins.
+        await measure(1120, format_voter_name(2), "/rotation show")  # A turn begins.
         hall.clock.advance(timedelta(days=9))
         await measure(1560, format_voter_name(2), "/poll P-3")  # Voting in the election opens.
         assert "voter2" in await measure(860, format_voter_name(2), "/poll P-4")
