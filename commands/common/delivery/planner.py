@@ -253,14 +253,23 @@ class _Planner:
     ) -> list[_Plan]:
         """Return the later plans that go with those that are due.
 
+        A digest takes its group's news with it, which would otherwise repeat it later.
         None joins a confidential message, whose refusal would then change the person's state.
         """
         if all(plan.notification.is_confidential for plan in due):
             return []
+        digest_group_ids = {plan.notification.group_id for plan in due if plan.is_digest}
+
+        def can_join(entry: Notification) -> bool:
+            item = pending[entry.entity_key]
+            is_news = item.is_informational and entry.kind is item.policy.announcement_kind
+            joins_digest = is_news and entry.group_id in digest_group_ids and not entry.is_confidential
+            return joins_digest or item.policy.joins_next_message
+
         return [
             replace(plan, notification=replace(plan.notification, send_at=self.now))
             for plan in plans
-            if pending[plan.notification.entity_key].policy.joins_next_message
+            if can_join(plan.notification)
             and plan.notification.send_at > self.now
             and self._find_absence_end(plan.notification.group_id) is None
         ]

@@ -162,6 +162,18 @@ async def test_issue_that_awaits_the_planner_survives_a_change_of_zone(world: Wo
     assert len(list_digests(await ana.send("/settings zone:Asia/Tokyo"))) == 1
 
 
+async def test_news_that_a_digest_reports_is_not_sent_again_after_the_weekend(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/digest schedule "every sunday 9:00"')
+    await open_weekly_poll(ana, "Tea?", "5 december 12:00")
+    await ana.send('/action add "Buy cups" who:@ben due:"20 december"')
+    await world.advance_to(local_to_utc("UTC", 2026, 12, 5, 13, 0))
+    await ben.send("/action done A-1")
+    (digest,) = (await world.advance(days=1)).list_dms("ana")
+    assert (digest.count("Tea?\nNo result"), digest.count("Buy cups")) == (1, 1)
+    assert not (await world.advance(days=2)).list_dms("ana")
+
+
 async def test_tie_is_listed_as_not_decided(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for options in ("Nairobi | Geneva", "Tea | Coffee"):
