@@ -86,8 +86,12 @@ def list_local_items(ctx: Context) -> Iterator[InboxItem]:
         timezone = get_reader_timezone(ctx.tx, schedule, group, ctx.person_id, ctx.now)
         if schedule.series is None or timezone == group.timezone:
             continue
+        since = ctx.now - MAX_DIGEST_DELAY
+        issue = schedules.find_latest_issue(ctx.tx, schedule.id)
+        if issue and issue.period_end > since:  # After downtime, it stands for digests that were due long ago.
+            since = min(since, move_local_time(issue.period_start, group.timezone, timezone))
         end = None
-        following = schedule.series.find_next(ctx.now - MAX_DIGEST_DELAY, timezone, group.holidays)
+        following = schedule.series.find_next(since, timezone, group.holidays)
         while following and following <= ctx.now:
             end = following
             following = schedule.series.find_next(end, timezone, group.holidays)

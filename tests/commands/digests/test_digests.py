@@ -65,6 +65,18 @@ async def test_digests_missed_during_downtime_are_sent_as_one(world: World) -> N
     ]
 
 
+@pytest.mark.parametrize("timezone", ["Asia/Tokyo", "America/Lima"])
+async def test_digest_on_the_readers_clock_is_sent_after_days_of_downtime(world: World, timezone: str) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(f"/settings zone:{timezone}")
+    await open_weekly_poll(ana, "Tea?", "in 1 day")
+    await world.advance(days=5)
+    world.simulation.clock.advance(timedelta(days=4))  # From Sunday to Thursday.
+    digests = list_digests(await world.restart()) + list_digests(await world.advance(minutes=1))
+    assert ["Tea?\nNo result" in text for text in digests] == [True]
+    assert not list_digests(await world.advance(days=7))
+
+
 async def test_more_than_five_entries_are_counted_and_paginated(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for number in range(7):
