@@ -64,6 +64,15 @@ class NotificationSettings:
     is_default: bool = True
 
 
+@dataclass(frozen=True, slots=True)
+class PromisedDigest:
+    """A digest's schedule from a given time onwards. It applies on each reader's clock."""
+
+    since: datetime
+    weekdays: frozenset[int] = frozenset((0,))
+    hour: int = 9
+
+
 @dataclass(slots=True)
 class PromisedReminder:
     """A requested reminder, and the times that its confirmations named."""
@@ -109,8 +118,7 @@ class RandomHistory:
     """Outages of the mail server (key True) and of the chat platform (key False)."""
     reminders: list[PromisedReminder] = field(default_factory=list)
     tasks: list[PendingTask] = field(default_factory=list)
-    digest_times: dict[str, list[datetime]] = field(default_factory=dict)
-    """When each channel's digest is due on the group's clock."""
+    digests: dict[str, list[PromisedDigest]] = field(default_factory=dict)
     script: list[str] = field(default_factory=list)
     """A log of the steps, for failure reports."""
     start: datetime = STARTS[0]
@@ -189,7 +197,7 @@ class RandomHistory:
                 channel=channel,
             )
             await self.world.publish_page(coordinator, GROUP_NAMES[channel].lower(), channel)
-            self.digest_times[channel] = self._list_times(timezone, {0}, time(9))
+            self.digests[channel] = [PromisedDigest(self.now)]
             for name in MEMBERS[channel][1:]:
                 if name in EMAIL_MEMBERS:
                     await self.world.invite(coordinator, name, channel)
@@ -379,9 +387,8 @@ class RandomHistory:
         if self.now.astimezone(ZoneInfo(self.timezones[channel])).time() != time_of_day and await self._send(
             COORDINATORS[channel], line, channel, expect="any"
         ):
-            past = [candidate for candidate in self.digest_times[channel] if candidate <= self.now]
-            weekdays = set(range(7)) if is_daily else {weekday}
-            self.digest_times[channel] = past + self._list_times(self.timezones[channel], weekdays, time_of_day)
+            weekdays = frozenset(range(7) if is_daily else (weekday,))
+            self.digests[channel].append(PromisedDigest(self.now, weekdays, time_of_day.hour))
 
     async def _restart(self) -> None:
         await self.world.simulate_downtime(timedelta(0))
