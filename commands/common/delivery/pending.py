@@ -68,7 +68,8 @@ def get_channel_news_starts(ctx: Context) -> dict[int, datetime]:
 
     It is empty for anybody else, and in the inbox. Its precheck is `people.EMAIL_ONLY_INBOX_QUERY`.
     """
-    if not ctx.is_planning_notifications:
+    actor = ctx.request.actor
+    if not (ctx.is_planning_notifications and isinstance(actor, AccountRef) and actor.is_email_account):
         return {}
     return {
         # An invitee's news waits for another email.
