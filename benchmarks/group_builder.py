@@ -59,10 +59,12 @@ class BenchGroup:
         stakeholders = [row[0] for row in list(tx.exec(sa.select(get_table(StakeholderGroup).c.id)))]
         participants = []
         memberships = []
-        for number in range(self.size):
-            name = format_voter_name(number)
-            person = tx.save(Person(name=name, language="", timezone="", created_at=START)).id
-            tx.add(Account(ref=make_console_account(name), person_id=person))
+        people = [Person(name=format_voter_name(number), created_at=START) for number in range(self.size)]
+        tx.add_all(people)
+        tx.flush()
+        for number, person in enumerate(people):
+            name = person.name
+            tx.add(Account(ref=make_console_account(name), person_id=person.id))
             participants.append(
                 {"group_id": 1, "number": number + 2, "name": name, "normalized_name": name, "name_skeleton": name}
             )
@@ -70,7 +72,7 @@ class BenchGroup:
                 {
                     **_MEMBERSHIP_DEFAULTS,
                     "group_id": 1,
-                    "person_id": person,
+                    "person_id": person.id,
                     "number": number + 2,
                     "joined_at": START,
                     "held_since": START,
