@@ -29,7 +29,7 @@ from tests.adapters.slack.fake_server import FakeSlack
 from tests.adapters.slack.users import SlackUser, add_slack_user, make_http_transport
 from tests.support.database.postgres import ReplicatedServer, run_replicated_server
 from tests.support.processes.instance import Instance, run_instance
-from tests.support.processes.program import run_convenor
+from tests.support.processes.program import run_convenor_process
 
 INSTANCES = ("first", "second")
 MEMBERS = ("ana", "ben", "chloe", "diego", "esra", "farid")
@@ -70,7 +70,7 @@ async def simulate_cluster_faults(folder: Path) -> FaultCounts:
         await _wait_until(lambda: all(file.read_text().strip() == "{}" for file in key_files))
         for instance in balancer.instances:
             assert "write permission" not in instance.read_log(), instance.read_log()
-        checked = run_convenor("check", folder=folder, CONVENOR_DATABASE_URL=server.url)
+        checked = await run_convenor_process("check", folder=folder, CONVENOR_DATABASE_URL=server.url)
         assert "in 1 group verified" in checked.stdout, checked
     return counts
 
