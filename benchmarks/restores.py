@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from hashlib import sha256
 from itertools import count
 from pathlib import Path
+from typing import NamedTuple
 
 from benchmarks.measure import ZERO_COUNTS, FaultCounts
 from bot.contracts.interactions import UserLocale
@@ -30,6 +31,13 @@ RandomRange = Callable[[float, float], float]
 """A function that returns a random number between two bounds."""
 
 
+class _Announcement(NamedTuple):
+    channel_name: str
+    question: str
+    outcome: str
+    suffix: str
+
+
 def make_seeded_rng(seed: str) -> RandomRange:
     """Return a deterministic random number function for a seed."""
     numbers = (int.from_bytes(sha256(f"{seed} {index}".encode()).digest()[:8]) / 2**64 for index in count())
@@ -39,8 +47,8 @@ def make_seeded_rng(seed: str) -> RandomRange:
 async def simulate_restores(folder: Path, times: int, rng: RandomRange) -> FaultCounts:
     """Restore a backup in each of several rounds, and count what happens to the announced results and named votes.
 
-    A result is lost if it changed without a notice, and repeated if it was announced again without saying
-    why. A named vote is lost if the backup counts it and the restored database does not.
+    A result is lost if it changed without a notice, and repeated if the same channel or member was told again
+    without saying why. A named vote is lost if the backup counts it and the restored database does not.
     """
     counts = ZERO_COUNTS
     for index in range(times):
@@ -58,14 +66,14 @@ async def simulate_restores(folder: Path, times: int, rng: RandomRange) -> Fault
 
 async def _run_round(world: World, rng: RandomRange) -> FaultCounts:
     people = await create_group(world, members=dict.fromkeys(NAMES, CIVIL))
-    numbers, before = count(1), dict[str, str]()
+    numbers = count(1)
     steps = int(rng(0, STEPS))
-    for _ in range(steps):
-        before |= _parse_announced_results(await _perform_random_action(people, numbers, rng))
+    replies = [await _perform_random_action(people, numbers, rng) for _ in range(steps)]
     backup = create_backup(world)
     votes = await world.read_db(_load_named_votes)
-    for _ in range(STEPS - steps):
-        before |= _parse_announced_results(await _perform_random_action(people, numbers, rng))
+    replies += [await _perform_random_action(people, numbers, rng) for _ in range(STEPS - steps)]
+    announced = [result for reply in replies for result in _list_announced_results(reply)]
+    before = {result.question: result.outcome for result in announced}
     reply = await restore_from_backup(world, backup)
     was_announced = any("have been lost." in post for post in reply.posts)
     after = await world.read_db(_load_stored_results)
@@ -76,11 +84,11 @@ async def _run_round(world: World, rng: RandomRange) -> FaultCounts:
         for question in before
         if after.get(question, before[question] if was_announced else "") != before[question]
     ]
+    told = {(result.channel_name, result.question) for result in announced}
     repeated = [
-        question
-        for post in (await world.advance(days=20)).posts
-        for question, _, suffix in _RESULT.findall(post)
-        if question in before and not suffix
+        result
+        for result in _list_announced_results(await world.advance(days=20))
+        if (result.channel_name, result.question) in told and not result.suffix
     ]
     return FaultCounts(len(before) + len(votes), len(silent) + len(lost_votes), len(repeated))
 
@@ -97,9 +105,11 @@ async def _perform_random_action(people: Sequence[Actor], numbers: count[int], r
     return await actor.world.advance(hours=rng(3, 40))
 
 
-def _parse_announced_results(reply: InteractionResult) -> dict[str, str]:
-    """Return the outcome announced in the channel for each question."""
-    return {question: outcome for post in reply.posts for question, outcome, _ in _RESULT.findall(post)}
+def _list_announced_results(reply: InteractionResult) -> list[_Announcement]:
+    """List the results that were posted in the channel, or sent to a member."""
+    return [
+        _Announcement(post.channel_name, *match) for post in reply.step.posts for match in _RESULT.findall(post.text)
+    ]
 
 
 def _load_stored_results(tx: UnitOfWork) -> dict[str, str]:

@@ -235,3 +235,14 @@ async def test_interrupted_restore_of_an_unmarked_snapshot_can_be_repeated(world
     assert "since Tue 1 Dec, 09:00 have been lost." in (await world.advance(seconds=0)).get_post()
     kinds = await list_audit_kinds(world)
     assert (kinds.count("audit.backup_restored"), kinds.count("poll.resumed")) == (1, 1)
+
+
+async def test_result_that_was_waiting_in_the_backup_is_not_sent_again(world: World) -> None:
+    ana, *_ = await create_group(world, members=dict.fromkeys(("ana", "ben", "cleo"), CIVIL))
+    await ana.send('/poll "Green tea?" closes:"in 2 days"')
+    await world.advance(days=3)
+    backup = create_backup(world)
+    await ana.send('/poll "Black tea?" closes:"in 7 days"')  # The result goes with the request to vote.
+    assert "Green tea?" in "".join((await world.advance(days=3)).list_dms("ben"))
+    await restore_from_backup(world, backup)
+    assert "Green tea?" not in "".join((await world.advance(days=10)).list_dms("ben"))
