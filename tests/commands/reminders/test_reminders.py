@@ -275,3 +275,10 @@ async def test_recurring_reminder_resumes_if_its_author_rejoins_soon(world: Worl
     assert "Slides" not in "".join((await world.advance(days=1)).list_dms("ben"))
     await ben.send("/member join government")
     assert "Slides" in "".join((await world.advance(days=1)).list_dms("ben"))
+
+
+async def test_recurring_reminder_for_others_survives_its_author_leaving(world: World) -> None:
+    _, ben, *_ = await create_group(world)
+    await ben.send('/remind "Slides" "every day 10:00" to:@ana')
+    await ben.send("/member leave confirmed:yes")
+    assert "Slides" in "".join((await world.advance(days=2)).list_dms("ana"))
