@@ -178,6 +178,13 @@ async def test_undoing_the_assignment_of_a_turn_to_its_backup_restores_the_backu
     assert "Can you take over" in await read_inbox_text(backup)
 
 
+async def test_undo_does_not_return_a_turn_to_somebody_who_has_opted_out(world: World) -> None:
+    people, (holder, backup, *_) = await start_first_turn(world)
+    await people["zed"].send(f"/rotation assign T-1 @{backup.name} reason:Mistake")
+    await holder.send("/rotation optout R-1")
+    await people["zed"].click("Undo", expect="refusal")
+
+
 async def test_accepting_twice_is_logged_once(world: World) -> None:
     _, (holder, *_) = await start_rotation(world)
     await holder.send("/rotation accept T-1")

@@ -6,6 +6,7 @@ import pytest
 
 from bot.domain.members import JoinPolicy
 from bot.errors import ErrorCode
+from commands.community.members.permissions import MIN_UNAPPROVED_JOINS_ALLOWED_PER_DAY
 from tests.support.harness import World
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
 from tests.support.scenarios.new_groups import activate_group, read_memberships
@@ -152,7 +153,8 @@ async def test_unrestricted_joining_needs_confirmation(world: World) -> None:
         " more than once." in response.text
     )
     assert "Saved" in (await ana.click("Allow anyone to join")).text
-    assert "Welcome" in (await world.get_actor("ben").send("/join government")).text
+    for number in range(MIN_UNAPPROVED_JOINS_ALLOWED_PER_DAY + 1):
+        assert "Welcome" in (await world.get_actor(f"new{number}").send("/join government")).text
 
 
 async def test_confusable_names_get_a_number(world: World) -> None:

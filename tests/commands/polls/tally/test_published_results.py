@@ -226,6 +226,13 @@ def test_instant_runoff_divides_equal_ranks() -> None:
 # Ties
 
 
+def test_options_without_votes_are_excluded_together_if_the_others_just_fill_the_seats() -> None:
+    ballot_set = make_election([(10, "A"), (1, "B")], "ABCD", seats=2)
+    last_round = count_by_rule(ballot_set, "scottish-stv").rounds[-1]
+    assert isinstance(last_round, TransferRound)
+    assert list_option_names(ballot_set, last_round.excluded_options) == ["C", "D"]
+
+
 def test_options_that_cannot_overtake_are_excluded_together() -> None:
     """C and D together have fewer votes than B. If they had as many, one of them could overtake B."""
     ballot_set = make_election([(6, "A"), (5, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
