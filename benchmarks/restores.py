@@ -106,10 +106,9 @@ async def _perform_random_action(people: Sequence[Actor], numbers: count[int], r
 
 
 def _list_announced_results(reply: InteractionResult) -> list[_Announcement]:
-    """List the results that were posted in the channel, or sent to a member."""
-    return [
-        _Announcement(post.channel_name, *match) for post in reply.step.posts for match in _RESULT.findall(post.text)
-    ]
+    """List the results that were posted in the channel, or sent to a member. A digest only sums them up."""
+    posts = [post for post in reply.step.posts if not post.text.startswith(("Digest for", "Your week in"))]
+    return [_Announcement(post.channel_name, *match) for post in posts for match in _RESULT.findall(post.text)]
 
 
 def _load_stored_results(tx: UnitOfWork) -> dict[str, str]:
