@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.app.restore import RestoreError, restore_backup
+from bot.domain.delivery_log import DeliveryState, NotificationKind
 from storage.db.database import Database
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.polls.secret_keys import KEY_FILE_SUFFIX
@@ -246,3 +247,19 @@ async def test_result_that_was_waiting_in_the_backup_is_not_sent_again(world: Wo
     assert "Green tea?" in "".join((await world.advance(days=3)).list_dms("ben"))
     await restore_from_backup(world, backup)
     assert "Green tea?" not in "".join((await world.advance(days=10)).list_dms("ben"))
+
+
+async def test_waiting_result_still_reaches_its_proposer_and_members_without_a_channel(tmp_path: Path) -> None:
+    async with open_chat_and_email_world(f"sqlite:///{tmp_path / 'tea.db'}", START) as tea:
+        world = tea.world
+        ana, *_ = await create_group(world, members=dict.fromkeys(("ana", "ben"), CIVIL))
+        await tea.publish_page("ana", "tea")
+        await tea.invite("ana", "eve")
+        await ana.send('/poll "Green tea?" closes:"in 2 days at 23:00"')
+        await world.advance(days=2, hours=15)
+        assert not tea.list_messages("ana", "No result"), "it is night"
+        await restore_from_backup(world, create_backup(world))
+        await world.advance(days=10)
+        for name in ("ana", "eve"):
+            last = (await tea.read_log(name, "P-1"))[-1]
+            assert (last.kind, last.state) == (NotificationKind.RESULT, DeliveryState.SENT), name
