@@ -137,7 +137,9 @@ async def test_member_is_asked_to_try_again_and_readiness_fails(
 
 
 @pytest.mark.logs_errors("scheduled_job_failed")
-async def test_jobs_of_other_groups_run_and_the_blocked_one_follows(world: World, frozen: sa.Connection) -> None:
+async def test_jobs_of_other_groups_run_and_the_blocked_one_follows(
+    world: World, frozen: sa.Connection, caplog: pytest.LogCaptureFixture
+) -> None:
     ana = world.get_actor("ana")
     for name in ("locked", "free"):
         await ana.send(f'/group create "The {name} group" stakeholders:none', f"#{name}")
@@ -148,6 +150,8 @@ async def test_jobs_of_other_groups_run_and_the_blocked_one_follows(world: World
     world.simulation.clock.advance_to(START + timedelta(minutes=15))  # A heartbeat is due too.
 
     assert "Reminder for free" in (await world.advance(seconds=0)).get_post("#free")
+    assert "Check whether an instance is frozen." in caplog.text
+    assert "Traceback" not in caplog.text
 
     frozen.rollback()
     assert "Reminder for locked" in (await world.advance(minutes=5)).get_post("#locked")
