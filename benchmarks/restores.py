@@ -26,7 +26,8 @@ STEPS = 30
 """The number of actions in a round. The backup is taken between two of them."""
 _SUFFIX = r" \(after a (?:repeat vote|server failure)\)"
 _OUTCOMES = "Passed|Rejected|In favour|Against|Tie|No result"
-_RESULT = re.compile(rf"^(Number \d+\?)\n(?:[✓✗!–] )?({_OUTCOMES})({_SUFFIX})?[.,:]", re.MULTILINE)
+_QUESTION = r"Number \d+\?"
+_RESULT = re.compile(rf"^({_QUESTION})\n(?:[✓✗!–] )?({_OUTCOMES})({_SUFFIX})?[.,:]", re.MULTILINE)
 RandomRange = Callable[[float, float], float]
 """A function that returns a random number between two bounds."""
 
@@ -48,7 +49,8 @@ async def simulate_restores(folder: Path, times: int, rng: RandomRange) -> Fault
     """Restore a backup in each of several rounds, and count what happens to the announced results and named votes.
 
     A result is lost if it changed without a notice, and repeated if the same channel or member was told again
-    without saying why. A named vote is lost if the backup counts it and the restored database does not.
+    without saying why. The proposer may be, as docs/explanation/limitations.md says.
+    A named vote is lost if the backup counts it and the restored database does not.
     """
     counts = ZERO_COUNTS
     for index in range(times):
@@ -84,7 +86,9 @@ async def _run_round(world: World, rng: RandomRange) -> FaultCounts:
         for question in before
         if after.get(question, before[question] if was_announced else "") != before[question]
     ]
-    told = {(result.channel_name, result.question) for result in announced}
+    steps_taken = (reply.step for reply in replies)
+    own = {(f"dm:{step.actor_name}", text) for step in steps_taken for text in re.findall(_QUESTION, step.input_line)}
+    told = {(result.channel_name, result.question) for result in announced} - own
     repeated = [
         result
         for result in _list_announced_results(await world.advance(days=20))
