@@ -431,6 +431,8 @@ class _GroupRows:
         batch = NotificationPlanningBatch.parse(subject)
         if batch.repeat_entity_key and _get_subject_id(batch.repeat_entity_key) not in self._keys:
             return None
+        if batch.held_entity_key and batch.held_entity_key not in self._notified_keys:
+            return None
         people = [person_id for person_id in batch.person_ids if str(person_id) in self._ids["person"]]
         is_own = people or batch.email_only_group_id == self._group_id
         return str(replace(batch, person_ids=people)) if is_own else None

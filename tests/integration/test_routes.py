@@ -323,10 +323,15 @@ async def test_yesterdays_notification_serves_as_the_reminder(
     assert tea.list_times("dev", "Adopt?") == ["Wed 2 09:00", *reminders]
 
 
+def count_planner_runs(statements: list[str]) -> int:
+    """Count the reads of somebody's notified items. Rendering a message would read them too."""
+    return sum("notified_item.replacement_text" in statement for statement in statements)
+
+
 async def test_opening_a_poll_logs_it_as_held_without_running_the_voters_planners(tea: ChatAndEmailWorld) -> None:
     with record_statements() as statements:
         await tea.send("ana", POLL)
-    assert sum("notified_item.replacement_text" in statement for statement in statements) == 1, "only the proposer's"
+    assert count_planner_runs(statements) == 1, "only the proposer's"
     for name in ("ben", "dev"):
         (entry,) = await tea.read_log(name, "P-1")
         assert (entry.state, entry.send_at) == (DeliveryState.HELD, START.replace(day=2))
@@ -349,6 +354,15 @@ async def test_result_joins_the_next_message_or_goes_alone_after_a_week(tea: Cha
     assert tea.list_times("dev", "Publish?") == ["Wed 2 13:02"]
     assert tea.list_times("eli", "Publish?") == ["Thu 10 09:00"]
     assert list_lines(tea, "Publish?") == []
+
+
+async def test_result_that_has_joined_a_message_wakes_no_planner_after_a_week(tea: ChatAndEmailWorld) -> None:
+    await decide_poll(tea)
+    await tea.send("ana", '/action add "Book the room" who:"@dev, @eli" due:"31 december"')
+    await tea.world.advance_to(START.replace(day=10, hour=8))
+    with record_statements() as statements:
+        await tea.world.advance(hours=2)
+    assert count_planner_runs(statements) == 0
 
 
 async def test_result_alone_does_not_interrupt_a_holiday(tea: ChatAndEmailWorld) -> None:

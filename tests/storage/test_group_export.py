@@ -201,6 +201,27 @@ ben: /object P-1 "Too costly" attribution:member"""
         await new.world.get_actor("ben").send("/objection withdraw O-1 confirmed:yes")
 
 
+async def test_waiting_result_moves_with_its_own_group_only(
+    world: World, empty_database_url: str, tmp_path: Path
+) -> None:
+    file = tmp_path / "group.db"
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/poll "Green tea?" closes:"in 2 days"')
+    await world.advance(days=3)
+    await ana.send('/group create "Coffee" stakeholders:none', "#coffee")
+    await ben.send("/join", "#coffee")
+
+    await export_group(world, "Coffee", tmp_path / "coffee.db")
+    (poll_key,) = read_column(world.url, "poll", "key")
+    assert str(poll_key).encode() not in (tmp_path / "coffee.db").read_bytes()
+
+    exported = await export_group(world, "Tea", file)
+    import_group(file, empty_database_url, exported.transfer_key)
+    async with open_site(empty_database_url, CONVENOR_SECRET_KEY=NEW_SECRET) as new:
+        (message,) = (await new.world.advance_to(world.now + timedelta(days=10))).list_dms("cleo")
+    assert "Green tea?" in message
+
+
 async def test_export_is_refused_while_a_secret_ballot_is_open(database_url: str, tmp_path: Path) -> None:
     world, file = World(database_url), tmp_path / "group.db"
     await world.simulation.open()
