@@ -59,12 +59,14 @@ class BenchGroup:
         stakeholders = [row[0] for row in list(tx.exec(sa.select(get_table(StakeholderGroup).c.id)))]
         participants = []
         memberships = []
-        people = [Person(name=format_voter_name(number), created_at=START) for number in range(self.size)]
-        tx.add_all(people)
-        tx.flush()
-        for number, person in enumerate(people):
-            name = person.name
-            tx.add(Account(ref=make_console_account(name), person_id=person.id))
+        people = []
+        accounts = []
+        first_id = tx.exec(sa.select(sa.func.max(Person.id))).scalar_one() + 1
+        for number in range(self.size):
+            name = format_voter_name(number)
+            person_id = first_id + number
+            people.append({"id": person_id, "name": name, "created_at": START})
+            accounts.append({"ref": make_console_account(name), "person_id": person_id})
             participants.append(
                 {"group_id": 1, "number": number + 2, "name": name, "normalized_name": name, "name_skeleton": name}
             )
@@ -72,7 +74,7 @@ class BenchGroup:
                 {
                     **_MEMBERSHIP_DEFAULTS,
                     "group_id": 1,
-                    "person_id": person.id,
+                    "person_id": person_id,
                     "number": number + 2,
                     "joined_at": START,
                     "held_since": START,
@@ -80,6 +82,8 @@ class BenchGroup:
                 }
             )
         if memberships:
+            tx.exec(sa.insert(Person), params=people)
+            tx.exec(sa.insert(Account), params=accounts)
             tx.exec(sa.insert(Participant).execution_options(is_recorded=True), params=participants)
             tx.exec(sa.insert(Membership).execution_options(is_recorded=True), params=memberships)
 
