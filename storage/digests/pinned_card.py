@@ -43,7 +43,7 @@ def enqueue_pinned_card(session: Session, group_id: int, address: ChannelRef, no
 
 def get_pinned_card_thread_id(session: Session, address: ChannelRef) -> str:
     """Return the id of the forum post that holds the card, or "" if the channel is not a forum."""
-    card = outbox.find_newest_card(session, PINNED_CARD_KIND, address)
+    card = None if address.is_private else outbox.find_newest_card(session, PINNED_CARD_KIND, address)
     return card.channel.thread if card is not None else ""
 
 

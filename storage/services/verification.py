@@ -22,7 +22,6 @@ from bot.domain import audit_chain
 from bot.domain.audit_chain import ValidChain
 from bot.domain.audit_report import AuditLogDamage, VerificationReport
 from bot.i18n import Code, Text, TextArg
-from bot.ids import ParticipantNumber
 from storage import audit
 from storage.audit import AuditEntry, PersonalValue
 from storage.audit_kinds import PollAudit
@@ -478,5 +477,5 @@ class _Comparison:
     def _name_participant(self, number: object) -> TextArg:
         if not isinstance(number, int):
             return Text("someone")
-        name = self._connection.scalar(audit.select_participant_name(self._group_id, ParticipantNumber(number)))
+        name = self._connection.scalar(audit.PARTICIPANT_NAME_QUERY, {"group_id": self._group_id, "number": number})
         return f"{_quote_value(name)} (#{number})" if name else f"#{number}"

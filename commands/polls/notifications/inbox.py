@@ -39,7 +39,6 @@ from commands.polls.selectors.outcome import (
 from commands.polls.selectors.reach import list_last_call_groups
 from commands.polls.selectors.requests import (
     get_call_to_vote,
-    get_participant_name,
     is_vote_ignored,
     list_awaiting_polls,
     list_unheard_groups,
@@ -54,7 +53,7 @@ from commands.polls.views.requests import make_poll_item, make_vote_item
 from commands.polls.views.vote_controls import is_shown_in_full, render_text
 from storage.account import delivery_log
 from storage.account.notifications import find_participant_person_id
-from storage.audit import find_actor_number
+from storage.audit import find_actor_number, get_participant_name
 from storage.audit_kinds import PollAudit
 from storage.members import memberships, people
 from storage.polls import (
@@ -203,7 +202,7 @@ def list_draft_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             poll,
             Text("Comment on a draft"),
             read,
-            news=format_proposer(get_participant_name(ctx.tx, poll, poll.proposer_number)),
+            news=format_proposer(get_participant_name(ctx.tx, poll.group_id, poll.proposer_number)),
             key=f"{poll.key} draft",
             version=poll.key,  # An edit is not announced again.
             policy=policies.DRAFT,

@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.domain.delivery_log import NEWS_PERIOD
-from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.domain.details import CallToVote, is_in_last_call
 from commands.polls.selectors.counts import list_awaited_groups
 from commands.polls.selectors.reach import list_last_call_groups
 from commands.polls.selectors.versions import find_amendment
-from storage.members import memberships, people
+from storage.audit import get_participant_name
+from storage.members import people
 from storage.polls import participation, poll_changes
 from storage.polls.polls import Poll
 from storage.polls.voters import Voter
@@ -61,13 +61,13 @@ def get_call_to_vote(
     return CallToVote(
         poll=poll,
         group=people.get_group(tx, poll.group_id),
-        proposer_name=get_participant_name(tx, poll, poll.proposer_number),
+        proposer_name=get_participant_name(tx, poll.group_id, poll.proposer_number),
         changes=tx.read_once((CallToVote, poll_ids), list_changes)[poll.id] if has_news else (),
         silent_names=list_unheard_groups(tx, poll),
         voter=voter,
         amendment=find_amendment(tx, poll, voter),
-        entered_by_name=get_participant_name(tx, poll, entered_by),
-        represented_name=get_participant_name(tx, poll, represented),
+        entered_by_name=get_participant_name(tx, poll.group_id, entered_by),
+        represented_name=get_participant_name(tx, poll.group_id, represented),
     )
 
 
@@ -75,8 +75,3 @@ def list_unheard_groups(tx: UnitOfWork, poll: Poll) -> list[str]:
     """List the stakeholder groups that a last call may name, and that have still not voted."""
     names = list_last_call_groups(tx, poll)
     return [name for name in list_awaited_groups(tx, poll) if name in names] if names else []
-
-
-def get_participant_name(tx: UnitOfWork, poll: Poll, number: ParticipantNumber | None) -> str:
-    """Return the name of a participant in a poll's group, or "" if there is none."""
-    return memberships.get_participant(tx, poll.group_id, number).name if number else ""
