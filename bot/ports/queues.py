@@ -20,7 +20,7 @@ class QueuePriority(IntEnum):
     HIGH = 0
     """Someone is waiting for it: cards, results, poll closes and requested reminders."""
     NORMAL = 1
-    """Digests. They report on everything else that is due at the same time, so they come after it."""
+    """Digests, which report on everything above that is due at the same time, and what must precede the planner."""
     LOW = 2
     """The notification planner and daily messages."""
 

@@ -323,6 +323,15 @@ async def test_yesterdays_notification_serves_as_the_reminder(
     assert tea.list_times("dev", "Adopt?") == ["Wed 2 09:00", *reminders]
 
 
+async def test_held_mentions_share_a_post_with_those_that_a_planner_has_scheduled(tea: ChatAndEmailWorld) -> None:
+    await tea.send("cleo", "/settings zone:UTC")
+    await tea.send("cleo", POLL)
+    await tea.send("ben", "/settings zone:Asia/Tokyo")  # This runs his planner.
+    await tea.send("ana", '/poll open "Publish?" closes:"9 december 12:00"')
+    await tea.world.advance(days=1, hours=1)
+    assert len(list_posts(tea)) == 1
+
+
 def count_planner_runs(statements: list[str]) -> int:
     """Count the reads of somebody's notified items. Rendering a message would read them too."""
     return sum("notified_item.replacement_text" in statement for statement in statements)
