@@ -8,6 +8,7 @@ from random import Random  # noqa: TID251 - with a seed
 
 import pytest
 
+from bot.domain.delivery_log import UNDO_DELAY
 from commands.common.delivery import forecast
 from tests.support.harness import START, World
 from tests.support.scenarios.adopted_report import run_query
@@ -73,9 +74,11 @@ async def test_promised_time_is_the_time_of_sending(pooled_database_url: str, se
         if random.random() < 0.5:
             await ben.send('/away until:"2 december"')
         promises = {}
+        after_deadlines = []
         for number in range(10):
             await world.advance(minutes=random.choice((1, 7, 7, 7, 400, 1900)))
             due_at = world.now + timedelta(hours=random.choice((60, 100, 300)))
+            after_deadlines.append(due_at + UNDO_DELAY)  # The planner then runs, and releases what the night held.
             reply = await ana.send(f'/action add "Chapter {number}" who:@ben due:"{due_at:%Y-%m-%d %H:%M} UTC"')
             if "ben will not be notified in time" not in reply.text:  # Ana may have reached the sender's limit.
                 promises[f"Chapter {number}"] = parse_promise(reply.text)
@@ -84,4 +87,4 @@ async def test_promised_time_is_the_time_of_sending(pooled_database_url: str, se
         for title, promised_at in promises.items():
             sent_at = tea.list_messages("ben", title)[0].received_at
             assert sent_at <= promised_at
-            assert sent_at in promises.values(), "it comes early only in the message that another item causes"
+            assert sent_at in (*promises.values(), *after_deadlines), "it comes early only because of another item"
