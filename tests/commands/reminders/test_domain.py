@@ -94,3 +94,9 @@ def test_only_a_local_time_follows_a_new_time_zone(rule: str, snoozed_until: dat
     reminder.snoozed_until = snoozed_until
     domain.move_to_timezone(reminder, "Africa/Nairobi", DUE - 12 * HOUR)
     assert reminder.due_at == DUE + hours * HOUR
+
+
+def test_hourly_series_keeps_its_time_zone() -> None:
+    reminder = make_reminder("every 3 hours")
+    domain.move_to_timezone(reminder, "Africa/Nairobi", DUE - 12 * HOUR)
+    assert reminder.timezone == "UTC"

@@ -207,3 +207,8 @@ async def test_turn_in_another_role_gives_no_facilitator_permissions(world: Worl
     await world.advance_to(FIRST_TURN_START + DAY)
     scribe = world.get_actor((await list_turn_holders(world))[0])
     await scribe.send('/poll open "May I?"', expect="refusal")
+
+
+async def test_member_who_was_not_asked_is_told_so(world: World) -> None:
+    _, (*_, last) = await start_rotation(world)
+    assert "You have not been asked" in (await last.send("/rotation decline T-1", expect="refusal")).text

@@ -8,6 +8,9 @@ from datetime import timedelta
 import pytest
 
 from bot.errors import ErrorCode
+from bot.framework.summaries import SummaryContext
+from commands.rotation.domain.order import PastTurn
+from commands.rotation.selectors.plans import load_active_states
 from storage.rotation import rotations, turns
 from storage.session import UnitOfWork
 from tests.support.harness import InteractionResult, World
@@ -316,6 +319,29 @@ async def test_turns_missed_during_downtime_send_no_notifications(world: World) 
     states = await world.read_db(lambda tx: [turn.state for turn in turns.list_for_rotation(tx, 1)])
     assert states[:3] == ["ended", "skipped", "skipped"]
     assert "No one is available" not in await read_inbox_text(people["zed"])
+
+
+async def test_served_turn_still_counts_for_the_stakeholder_group_that_its_holder_has_left(world: World) -> None:
+    _, (holder, colleague, *_) = await start_rotation(world)
+    await holder.send("/rotation accept T-1")
+    now = FIRST_TURN_START + DAY
+    await world.advance_to(now)
+
+    def list_served_turns(tx: UnitOfWork) -> list[PastTurn]:
+        context = SummaryContext(
+            registry=world.app.engine.registry,
+            tx=tx,
+            now=now,
+            group=tx.get_group(1),
+            since=now,
+            until=now,
+            is_for_coordinator=False,
+        )
+        return load_active_states(context)[0].served_turns
+
+    (served,) = await world.read_db(list_served_turns)
+    await holder.send(f'/member join "{ROTATION_MEMBERS[colleague.name]}"')
+    assert await world.read_db(list_served_turns) == [served]
 
 
 async def test_group_without_stakeholder_groups_rotates_among_its_members(world: World) -> None:
