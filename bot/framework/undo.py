@@ -25,7 +25,6 @@ from bot.errors import CommandError
 from bot.framework.buttons import (
     make_undo_buttons_for_path,
     prefix_reply_with_undone,
-    undo_expired_error,
 )
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
@@ -98,7 +97,7 @@ def execute_undo(ctx: CommandContext[T], draft_key: str) -> Reply:
         or not draft.path.startswith(_UNDO_PATH_PREFIX)
         or ctx.now - (draft.saved_at or ctx.now) >= UNDO_PERIOD
     ):
-        raise undo_expired_error(UNDO_PERIOD_PASSED)
+        raise CommandError(UNDO_PERIOD_PASSED)
     if not draft.arguments:
         raise CommandError(Text("This action has already been completed."))
     handler = ctx.registry.commands[draft.path.removeprefix(_UNDO_PATH_PREFIX)]
@@ -142,4 +141,4 @@ async def _undo_in_steps(
 
 def undo_conflict_error() -> CommandError:
     """Make the error for an **Undo** that would overwrite a later change."""
-    return undo_expired_error(Text("Undoing this action would overwrite a change that was made afterwards."))
+    return CommandError(Text("Undoing this action would overwrite a change that was made afterwards."))

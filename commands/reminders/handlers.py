@@ -8,7 +8,6 @@ from functools import partial
 from bot.blocks import Button, ButtonRow, ListItem, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, FormRequired
-from bot.framework.buttons import undo_expired_error
 from bot.framework.calls import undo_buttons_for
 from bot.framework.commands import Command
 from bot.framework.error_replies import no_group_error
@@ -158,7 +157,7 @@ def cancel_reminder(ctx: Context, command: CancelReminder) -> Reply:
     if not permissions.can_cancel(ctx, reminder):  # A recipient acts only for themselves.
         return mute_reminder(ctx, MuteReminder(reminder=reminder))
     if ctx.is_undo and reminder.fired_at is not None:
-        raise undo_expired_error(Text("This cannot be undone, because the reminder has already been sent."))
+        raise CommandError(Text("This cannot be undone, because the reminder has already been sent."))
     change = services.cancel_reminder(ctx, reminder, command.reason)
     undo = _offer_undo(ctx, command, change)
     return Reply(render_undoable_change(Text("Cancelled:"), verbatim_text(reminder.text), buttons=undo))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from bot.errors import CommandError
-from bot.framework.buttons import undo_expired_error
 from bot.i18n import ShortDay, Text
 from commands.common.context import Context
 from commands.rotation.domain.confirmation import find_turn_offer_kind
@@ -57,7 +56,7 @@ def require_can_accept_or_decline(ctx: Context, turn: Turn) -> None:
     if find_turn_offer_kind(turn, ctx.membership.participant_number, ctx.now) is None:
         require_unfinished_turn(ctx, turn)
         if ctx.is_undo:
-            raise undo_expired_error(
+            raise CommandError(
                 Text("This cannot be undone, because someone else has already accepted or declined this turn.")
             )
         raise CommandError(Text("You have not been asked to accept or decline this turn."))

@@ -259,9 +259,7 @@ async def test_undo_works_once_and_expires_after_an_hour(world: World) -> None:
     assert (await ana.click("Undo", expect="refusal")).text == "This action has already been completed."
     await ana.send("/meeting edit M-1 16:00")
     await world.advance(hours=1)
-    assert (
-        await ana.click("Undo", expect="refusal")
-    ).text == "This action can no longer be undone. The one-hour limit for undoing this action has passed."
+    assert (await ana.click("Undo", expect="refusal")).text == "The one-hour limit for undoing this action has passed."
 
 
 async def test_undo_keeps_later_edits_and_requires_permission(world: World) -> None:
@@ -269,7 +267,7 @@ async def test_undo_keeps_later_edits_and_requires_permission(world: World) -> N
     await run_lines(world, *MEETING, "ana: /member role @dan facilitator", "dan: /meeting edit M-1 15:00")
     await ana.send("/meeting edit M-1 16:00")
     assert (await dan.send("/undo confirmed:yes", expect="refusal")).text == (
-        "This action can no longer be undone. Undoing this action would overwrite a change that was made afterwards."
+        "Undoing this action would overwrite a change that was made afterwards."
     )
     await run_lines(world, *OBJECTION, f'dan: /objection overrule O-1 "{REASON}"', "ana: /member role @dan member")
     assert "Only a facilitator" in (await dan.send("/undo confirmed:yes", expect="refusal")).text

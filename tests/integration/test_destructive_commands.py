@@ -75,9 +75,7 @@ async def test_removal_cannot_be_undone_after_an_hour(world: World) -> None:
     await ana.send('/member remove @dan "Has left"')
     await world.advance(hours=UNDO_PERIOD.total_seconds() / 3600)
     assert await list_audit_facts(world, "action.declined")
-    assert (
-        await ana.click("Undo", expect="refusal")
-    ).text == "This action can no longer be undone. The one-hour limit for undoing this action has passed."
+    assert (await ana.click("Undo", expect="refusal")).text == "The one-hour limit for undoing this action has passed."
     rejected = await ana.send("/member reinstate @dan", expect="refusal")
     assert "has been removed in the last hour" in rejected.text
 

@@ -81,9 +81,7 @@ async def test_undo_offers_an_alternative_after_others_have_acted(
     await ana.send(first_line)
     name, line = follow_up
     await world.get_actor(name).send(line)
-    assert (
-        await ana.send("/undo confirmed:yes", expect="refusal")
-    ).text == f"This action can no longer be undone. {expected}"
+    assert (await ana.send("/undo confirmed:yes", expect="refusal")).text == expected
 
 
 @pytest.mark.parametrize("votes", ["after", "never"])
@@ -123,9 +121,8 @@ async def test_undo_of_an_action_item_change_expires_after_a_day(world: World, c
         await ana.send(f"/action A-1 {change}")
     await world.advance(days=1, minutes=1)
     assert (
-        (await ana.click("Undo", expect="refusal")).text
-        == f"This action can no longer be undone. The 24-hour limit for undoing this change has passed.\n[1] {button}"
-    )
+        await ana.click("Undo", expect="refusal")
+    ).text == f"The 24-hour limit for undoing this change has passed.\n[1] {button}"
 
 
 async def test_undo_of_an_action_item_edit_expires_after_an_hour(world: World) -> None:
@@ -134,7 +131,7 @@ async def test_undo_of_an_action_item_edit_expires_after_an_hour(world: World) -
     await ana.send("/action A-1 until monday")
     await world.advance(hours=1)
     refusal = await ana.click("Undo", expect="refusal")
-    assert refusal.text == "This action can no longer be undone. The one-hour limit for undoing this action has passed."
+    assert refusal.text == "The one-hour limit for undoing this action has passed."
 
 
 async def test_typed_undo_names_the_change_and_asks_first(world: World) -> None:

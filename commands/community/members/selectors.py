@@ -10,7 +10,6 @@ from bot.domain.delivery_log import DeliveryReason
 from bot.domain.disclosures import DisclosureQuestion
 from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, Role
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, not_found_error
-from bot.framework.buttons import undo_expired_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.params import PersonRef
 from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
@@ -346,7 +345,7 @@ def get_removed_member(ctx: Context, text: str, *, is_key: bool) -> Member:
         if (text == f"#{member.participant_number}" and is_key) or is_named:
             return member
     if is_key:
-        raise undo_expired_error(UNDO_PERIOD_PASSED)
+        raise CommandError(UNDO_PERIOD_PASSED)
     raise not_found_error(
         Text(
             "No one called {name} has been removed in the last hour, so there is no removal to undo.",

@@ -12,7 +12,6 @@ from functools import partial
 from bot.domain.audit_chain import AuditValue
 from bot.domain.charters import Charter, CharterOverride
 from bot.errors import CommandError
-from bot.framework.buttons import undo_expired_error
 from bot.framework.calls import button_for, unparsed
 from bot.i18n import Code, Text, verbatim_text
 from bot.ids import ParticipantNumber
@@ -129,12 +128,12 @@ def _require_can_undo(ctx: Context, in_force: StoredCharter) -> None:
         Text("Browse other rules"), partial(ShowCharter, preset=unparsed(in_force.rules.preset)), ctx.group.id
     )
     if charters.count_polls_under_charter(ctx.tx, ctx.group.id, in_force.id):
-        raise undo_expired_error(
+        raise CommandError(
             Text("This change cannot be undone, because a poll has already been opened under the new decision rules."),
-            others,
+            buttons=(others,),
         )
     if not permissions.can_adopt_without_vote(ctx):
-        raise undo_expired_error(Text("Changing the decision rules requires a vote of the members."), others)
+        raise CommandError(Text("Changing the decision rules requires a vote of the members."), buttons=(others,))
 
 
 def _make_facts(charter: Charter, overrides: tuple[CharterOverride, ...] = ()) -> dict[str, AuditValue]:

@@ -7,7 +7,6 @@ from datetime import datetime, timedelta
 
 from bot.domain.polls.methods import VotingMethod
 from bot.errors import CommandError, permission_denied_error
-from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
 from bot.i18n import Text
 from commands.common.context import Context
@@ -137,17 +136,17 @@ def _require_cancellation_reversible(ctx: Context, poll: Poll) -> None:
     if poll.state != PollStatus.CANCELLED or kinds.isdisjoint((PollChangeKind.CANCELLED, PollChangeKind.UNDONE)):
         raise CommandError(Text("This poll has not been cancelled."), buttons=(make_repeat_poll_button(poll),))
     if poll.ended_at is None or ctx.now - poll.ended_at >= UNDO_PERIOD:
-        raise undo_expired_error(UNDO_PERIOD_PASSED, make_repeat_poll_button(poll))
+        raise CommandError(UNDO_PERIOD_PASSED, buttons=(make_repeat_poll_button(poll),))
     # Otherwise a proposer could hide a poll until it is too late to object.
     if not poll.is_draft and poll.closes_at - ctx.now < _sum_cancelled_time(changes, ctx.now):
-        raise undo_expired_error(
+        raise CommandError(
             Text("This poll cannot be reopened, because there is not enough time left to vote."),
-            make_repeat_poll_button(poll),
+            buttons=(make_repeat_poll_button(poll),),
         )
     if poll.purpose and binding_polls.find_conflicting_poll(
         ctx.tx, poll.group_id, poll.purpose, poll.get_motion().amended_item_id
     ):
-        raise undo_expired_error(
+        raise CommandError(
             Text("This poll cannot be reopened, because another poll on the same subject has been opened.")
         )
 

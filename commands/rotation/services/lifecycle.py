@@ -10,7 +10,6 @@ from hashlib import sha256
 from bot.dates.timezones import to_local_date
 from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError, FieldError, invalid_argument_error
-from bot.framework.buttons import undo_expired_error
 from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Code, Text
@@ -191,9 +190,9 @@ def end_rotation(ctx: Context, rotation: Rotation, reason: str) -> RotationEndin
         assignee.state for turn in all_turns for assignee in turn.assignments
     )
     if ctx.is_undo and answered:
-        raise undo_expired_error(
+        raise CommandError(
             Text("This cannot be undone, because a member has already accepted or declined a turn in the rotation."),
-            labels.make_end_button(rotation),
+            buttons=(labels.make_end_button(rotation),),
         )
 
     seq = audit.log_event(ctx, RotationAudit.ENDED, rotation, reason=reason)

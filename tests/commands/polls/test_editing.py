@@ -246,7 +246,7 @@ async def test_cancellation_cannot_be_undone_after_an_hour(world: World) -> None
     await ana.send("/poll P-1 cancel")
     await world.advance(hours=1)
     assert (await ana.click("Undo", expect="refusal")).text == (
-        "This action can no longer be undone. The one-hour limit for undoing this action has passed.\n[1] Repeat poll"
+        "The one-hour limit for undoing this action has passed.\n[1] Repeat poll"
     )
     assert "New poll" in (await ana.click("Repeat poll", expect="prompt")).text
 
@@ -272,9 +272,9 @@ async def test_early_close_error_is_the_same_without_a_poll_id(world: World) -> 
 async def test_opening_cannot_be_undone_after_the_first_vote(world: World) -> None:
     ana, ben, *_ = await open_one_poll(world)
     await ben.send("/poll vote P-1 yes")
-    assert (
-        "This action can no longer be undone. This cannot be undone, because someone has already voted in the poll."
-    ) in (await ana.click("Undo", expect="refusal")).text
+    assert ("This cannot be undone, because someone has already voted in the poll.") in (
+        await ana.click("Undo", expect="refusal")
+    ).text
     assert (await ana.click("Cancel poll", expect="prompt")).error_code is ErrorCode.INCOMPLETE, "it asks first"
 
 

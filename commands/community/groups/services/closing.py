@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.domain.members import GroupStatus
-from bot.framework.buttons import undo_expired_error
+from bot.errors import CommandError
 from bot.framework.calls import button_for
 from bot.framework.events import GroupClosing
 from bot.i18n import Text
@@ -34,9 +34,9 @@ def close_group(ctx: Context, reason: str) -> None:
     group = ctx.group
     if ctx.is_undo and memberships.count_active_members(tx, group.id) > 1:
         close_button = button_for(Text("Close group"), CloseGroup, group.id)
-        raise undo_expired_error(
+        raise CommandError(
             Text("Creating this group can no longer be undone, because other people have already joined."),
-            close_button,
+            buttons=(close_button,),
         )
     ctx.emit_event(GroupClosing())
     groups.get_group_row(tx, group.id).status = GroupStatus.CLOSED

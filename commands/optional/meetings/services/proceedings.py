@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.domain.members import GroupProfile
-from bot.framework.buttons import undo_expired_error
+from bot.errors import CommandError
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.optional.meetings.domain import timing
@@ -105,7 +105,7 @@ def resume_meeting(ctx: Context, meeting: Meeting) -> None:
     """Undo an adjournment, continuing with the same agenda item."""
     ends_at = timing.find_auto_adjournment_time(meeting)
     if meeting.state != MeetingStatus.ENDED or meeting.approved_at or ends_at is None or ends_at <= ctx.now:
-        raise undo_expired_error(Text("The meeting has ended and can no longer be resumed."))
+        raise CommandError(Text("The meeting has ended and can no longer be resumed."))
     meeting.state = MeetingStatus.RUNNING
     meeting.ended_at = None
     meeting.ended_seq = None

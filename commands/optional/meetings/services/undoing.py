@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from bot.domain.delivery_log import Speed
-from bot.framework.buttons import undo_expired_error
+from bot.errors import CommandError
 from bot.framework.events import MeetingDatesChanged
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
@@ -53,9 +53,9 @@ def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Meeting:
     if saved.after != MeetingSnapshot.model_validate(meeting):
         raise undo_conflict_error()
     if original.state == MeetingStatus.PLANNED and original.starts_at <= ctx.now:
-        raise undo_expired_error(
+        raise CommandError(
             Text("This change cannot be undone, because the meeting’s original start time has passed."),
-            cards.make_schedule_again_button(meeting, original),
+            buttons=(cards.make_schedule_again_button(meeting, original),),
         )
     others = (
         other
@@ -63,7 +63,7 @@ def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Meeting:
         if other.id != meeting.id
     )
     if any((other.starts_at, other.title) == (original.starts_at, original.title) for other in others):
-        raise undo_expired_error(Text("This meeting has already been scheduled."))
+        raise CommandError(Text("This meeting has already been scheduled."))
     if (
         next_meeting := meetings.find_by_key(tx, saved.next_meeting_key)
     ) and next_meeting.state == MeetingStatus.PLANNED:

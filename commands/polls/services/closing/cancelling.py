@@ -6,7 +6,6 @@ from functools import partial
 
 from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError
-from bot.framework.buttons import undo_expired_error
 from bot.framework.calls import button_for
 from bot.framework.events import PollEndReason
 from bot.framework.undo import UNDO_PERIOD
@@ -138,9 +137,13 @@ def reopen_poll(ctx: Context, poll: Poll) -> None:
 def _require_no_votes(tx: UnitOfWork, poll: Poll) -> None:
     cancel = button_for(Text("Cancel poll"), partial(CancelPoll, poll=poll), poll.group_id, open_form=True)
     if ballots.has_ballots(tx, poll.id):
-        raise undo_expired_error(Text("This cannot be undone, because someone has already voted in the poll."), cancel)
+        raise CommandError(
+            Text("This cannot be undone, because someone has already voted in the poll."), buttons=(cancel,)
+        )
     if poll.visibility == VoteVisibility.SECRET and poll.edited_at:  # The edit may have deleted votes.
-        raise undo_expired_error(Text("Undoing this action would overwrite a change that was made afterwards."), cancel)
+        raise CommandError(
+            Text("Undoing this action would overwrite a change that was made afterwards."), buttons=(cancel,)
+        )
 
 
 def _undo_posting(ctx: Context, poll: Poll, reason: str) -> None:

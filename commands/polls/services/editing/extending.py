@@ -6,8 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from bot.domain.polls.poll_rules import PollRules
-from bot.errors import invalid_argument_error
-from bot.framework.buttons import undo_expired_error
+from bot.errors import CommandError, invalid_argument_error
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import ShortDateTime, Text
 from commands.common.context import Context
@@ -103,12 +102,12 @@ def _require_undoable(ctx: Context, poll: Poll, items: Sequence[Poll], saved: Ex
         if entry is not None and entry.seq > saved.seq:
             raise undo_conflict_error()
     if saved.old_closes_at <= ctx.now:
-        raise undo_expired_error(Text("The extension cannot be undone, because the original deadline has passed."))
+        raise CommandError(Text("The extension cannot be undone, because the original deadline has passed."))
     if any(
         objection.raised_at > saved.old_closes_at - LATE_OBJECTION_PERIOD
         for objection in objections.list_for_poll(tx, poll.id)
     ):
-        raise undo_expired_error(
+        raise CommandError(
             Text(
                 "The extension cannot be undone, because the original deadline would leave too little"
                 " time to respond to a recent objection."

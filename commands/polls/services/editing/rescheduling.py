@@ -7,8 +7,7 @@ from datetime import datetime
 
 from bot.domain.audit_chain import AuditValue, format_timestamp
 from bot.domain.polls.methods import VotingMethod
-from bot.errors import FieldError, past_date_error, require_change, require_valid_fields
-from bot.framework.buttons import undo_expired_error
+from bot.errors import CommandError, FieldError, past_date_error, require_change, require_valid_fields
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
 from commands.common.context import Context
@@ -47,7 +46,7 @@ def undo_rescheduling(ctx: Context, saved: ScheduleChange) -> Poll:
         raise undo_conflict_error()
     require_can_reschedule(ctx, poll)
     if saved.old_opens_at <= ctx.now:
-        raise undo_expired_error(Text("This change cannot be undone, because the original opening date has passed."))
+        raise CommandError(Text("This change cannot be undone, because the original opening date has passed."))
     move_scheduled_poll(ctx, poll, saved.old_opens_at, saved.old_closes_at, {})
     change_notices.retract_change_notice(ctx.tx, poll.group_id, saved.seq, ctx.now)
     return poll

@@ -131,7 +131,7 @@ async def test_creation_can_be_undone_until_someone_joins(world: World) -> None:
     await ana.send('/group create "Coffee"')
     await ben.send("/join government")
     late = await ana.click("Undo", expect="refusal")
-    assert late.text.startswith("This action can no longer be undone.")
+    assert late.text.startswith("Creating this group can no longer be undone")
     response = await ana.click("Close group", expect="refusal")
     assert response.error_code is ErrorCode.INCOMPLETE, "it asks first"
 
