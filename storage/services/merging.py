@@ -12,7 +12,7 @@ from sqlalchemy.orm import aliased
 from sqlmodel import col, select
 
 from bot.addresses import AccountRef
-from bot.domain.delivery_log import DeliveryState
+from bot.domain.delivery_log import DeliveryState, NotificationKind
 from bot.domain.members import GroupStatus
 from bot.frozen import frozen
 from bot.ids import MembershipId, PersonId
@@ -194,6 +194,12 @@ def _move_notices(session: Session, first_id: PersonId, second_id: PersonId) -> 
     )
     items = get_table(NotifiedItem)
     session.send(move(items).where(items.c.entity_key.not_in(queued)).values(position=None))
+    # The planner finds a voter's result only through its held entry.
+    unsent_results = move(get_table(DeliveryLogEntry)).where(
+        col(DeliveryLogEntry.kind) == NotificationKind.RESULT,
+        col(DeliveryLogEntry.state).in_((DeliveryState.HELD, DeliveryState.QUEUED)),
+    )
+    session.send(unsent_results.values(state=DeliveryState.HELD, message_subject=None, address=None))
 
 
 def _move_account(session: Session, ref: AccountRef, person_id: PersonId) -> None:

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import AsyncIterator
+from dataclasses import replace
 
 import pytest
 from sqlmodel import col, select
 
+from adapters.console.users import make_console_account
+from bot.contracts.interactions import Reply
 from bot.delivery_failures import DeliveryFailure
 from bot.domain.delivery_log import DeliveryReason, DeliveryState
 from bot.domain.notifications import MemberState
@@ -224,16 +227,20 @@ async def test_email_to_a_wrong_address_has_notified_nobody(tea: ChatAndEmailWor
     assert "fay" not in await read_notified(tea)
 
 
-async def test_linking_accounts_neither_loses_nor_repeats_a_notification(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", POLL)
-    await tea.send("dev", '/action add "Book the room" who:@eli')
-    await tea.world.advance(days=1, hours=1)
-    await tea.send("eli", "/action done A-1")
+async def link_dev_to_zoe(tea: ChatAndEmailWorld) -> None:
     await tea.send("zoe", '/group create "Coffee"', "#coffee")
     dev, zoe = tea.world.get_actors("dev", "zoe")
     (code, *_) = re.findall(r"account\s+link\s+([\w-]+)", (await zoe.send_dm("/account link")).text)
     await dev.send_dm(f"/account link {code}")
     await dev.click("Link accounts")
+
+
+async def test_linking_accounts_neither_loses_nor_repeats_a_notification(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", POLL)
+    await tea.send("dev", '/action add "Book the room" who:@eli')
+    await tea.world.advance(days=1, hours=1)
+    await tea.send("eli", "/action done A-1")
+    await link_dev_to_zoe(tea)
     await tea.world.advance(days=1)
     assert len(tea.list_messages("zoe", "Book the room")) == 1
     assert tea.list_messages("zoe", "Adopt?") == []
@@ -372,6 +379,41 @@ async def test_result_that_has_joined_a_message_wakes_no_planner_after_a_week(te
     with record_statements() as statements:
         await tea.world.advance(hours=2)
     assert count_planner_runs(statements) == 0
+
+
+@pytest.mark.postgres
+async def test_linking_accounts_keeps_a_waiting_result_and_request_to_vote(tea: ChatAndEmailWorld) -> None:
+    await decide_poll(tea)
+    await tea.send("ana", POLL)
+    await link_dev_to_zoe(tea)
+    await tea.world.advance(days=1)
+    assert tea.list_times("zoe", "Adopt?") == ["Thu 3 09:00"]
+    assert tea.list_times("zoe", "Publish?") == ["Thu 3 09:00"]
+
+
+@pytest.mark.postgres
+async def test_linking_accounts_keeps_a_result_that_an_outage_has_delayed(tea: ChatAndEmailWorld) -> None:
+    await decide_poll(tea)
+    await tea.world.advance_to(START.replace(day=10, hour=8))
+    tea.chat.outage = make_outage_error()
+    await tea.world.advance(hours=2)
+    await link_dev_to_zoe(tea)
+    tea.chat.outage = None
+    await tea.world.advance(days=2)
+    assert len(tea.list_messages("zoe", "Publish?")) == 1
+    assert tea.list_messages("dev", "Publish?") == []
+
+
+async def test_change_of_account_id_keeps_a_result_that_waits_under_the_new_id(tea: ChatAndEmailWorld) -> None:
+    await tea.send("zoe", '/group create "Coffee"', "#coffee")
+    await decide_poll(tea)
+    old, new = make_console_account("zoe"), make_console_account("dev")
+    event = tea.world.simulation.users.make_member_status_request("zoe")
+    reply = await tea.world.dispatch(replace(event, path="workspace renamed", arguments={"people": f"{old}|{new}"}))
+    assert isinstance(reply, Reply)
+    assert reply.is_successful
+    await tea.world.advance(days=16)
+    assert tea.list_times("dev", "Publish?") == ["Thu 10 09:00"]
 
 
 async def test_result_alone_does_not_interrupt_a_holiday(tea: ChatAndEmailWorld) -> None:
