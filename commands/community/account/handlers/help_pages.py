@@ -31,6 +31,7 @@ _TOPIC_ALIASES = {
     "action item": "action",
     "audit log": "audit",
     "consensus call": "call",
+    "consensus poll": "call",
     "module": "group modules",
     "recall": "member recall",
     "recusal": "poll recuse",

@@ -104,7 +104,7 @@ HELP_TERMS = (
     HelpTerm(
         Text("Consensus"),
         Text(
-            "A consensus call asks whether anyone objects. Silence is not an objection, but it never counts"
+            "A consensus poll asks whether anyone objects. Silence is not an objection, but it never counts"
             " towards a quorum. Each call states its rule."
         ),
         Text('/call "Adopt the draft" friday'),

@@ -165,7 +165,7 @@ class RunningMeetingView:
         return (
             self._make_next_speaker_button(),  # Shown even if the queue is empty, since a message is not updated.
             button_for(
-                Text("Open consensus call"),
+                Text("Open consensus poll"),
                 partial(commands.OpenConsensusCallFromMeeting, meeting=self.meeting),
                 self.meeting.group_id,
             ),
