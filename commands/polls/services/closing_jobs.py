@@ -19,7 +19,7 @@ def schedule_closing_jobs(ctx: Context, poll: Poll, closes_at: datetime) -> None
     has_reminder = closes_at - poll.opens_at > MIN_POLL_DURATION_FOR_REMINDER
     if has_reminder and not poll.is_open_call:  # In a call to the public, no votes are missing.
         jobs.append((PLAN_REMINDERS_JOB, max(ctx.now, closes_at - MAX_REMINDER_LEAD_TIME)))
-    if poll.is_binding and not poll.is_open_call:
+    if poll.is_proposal and not poll.is_open_call:
         jobs.append((PLAN_REMINDERS_JOB, ctx.now))
     outbox.schedule_together(ctx.tx, poll, jobs)
 

@@ -46,8 +46,8 @@ def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
 
 
 def _notify_proposer_and_roll(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
-    """Notify the proposer of a result and, if it is binding, the voters who have a chat."""
-    person_ids = set(participation.list_roll_person_ids(tx, poll.id) if poll.is_binding else ())
+    """Notify the proposer of a result and, if it is a proposal, the voters who have a chat."""
+    person_ids = set(participation.list_roll_person_ids(tx, poll.id) if poll.is_proposal else ())
     notify_voters(tx, poll, person_ids.difference(people.list_email_only_person_ids(tx, poll.group_id)), now)
 
 
