@@ -104,27 +104,10 @@ async def test_overrides_are_audited_and_displayed(world: World) -> None:
     assert "3 days (set by the group)" in current
 
 
-async def test_weakening_or_invalid_overrides_are_rejected(world: World) -> None:
+async def test_invalid_overrides_are_rejected(world: World) -> None:
     ana, *_ = await create_group(world)
     for preset, override, expected in [
-        (
-            "w3c-consensus",
-            "min_duration=5 days",
-            (
-                "The setting min_duration=5 days is less strict than these decision rules allow. They require 7"
-                " days (calls for"
-            ),
-        ),
-        (
-            "roberts-two-thirds",
-            "threshold=1/2",
-            "is less strict than these decision rules allow. They require >=2/3 of voting",
-        ),
-        (
-            "gnso-council",
-            "visibility=secret",
-            ("These decision rules require open (Council votes are recorded by name), and this cannot be changed."),
-        ),
+        ("roberts-two-thirds", "threshold=1/3", "A threshold below half"),
         ("roberts-majority", "min_duration=soon", "The setting min_duration=soon has an invalid value."),
         ("roberts-majority", "sugar=2", "The setting in sugar=2 is not recognised."),
         ("roberts-majority", "nonsense", "Enter the settings to change"),

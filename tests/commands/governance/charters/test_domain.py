@@ -1,4 +1,4 @@
-"""Charter data: presets, the source of each rule, file validation, and overrides that can only tighten."""
+"""Charter data: presets, the source of each rule, file validation, and overrides."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from bot.domain.charters import (
     PollPolicy,
     parse_charter,
 )
+from bot.domain.polls.thresholds import Threshold
 from bot.errors import CommandError
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.charters.domain import apply_overrides, parse_overrides
 from commands.governance.charters.selectors import PRESETS_DIR, load_preset, load_presets
-from commands.polls.selectors import group_rules
 
 PRESET_NAMES = (
     "ietf-rough-consensus", "gnso-working-group", "gnso-council", "w3c-consensus", "w3c-vote", "ripe-pdp",
@@ -33,22 +33,14 @@ PRESET_NAMES = (
     "gac-general-agreement", "roberts-majority", "roberts-two-thirds", "igf-nri", "majority", "consent", "balanced",
     "itu-conference", "itu-t-approval", "un-general-assembly", "wipo-general-assembly",
 )  # fmt: skip
-LOOSER, FIXED, TOO_SHORT = (
-    "is less strict than these decision rules",
-    "These decision rules require",
-    "shorter than the required minimum of",
-)
+TOO_SHORT = "shorter than the required minimum of"
+IGNORED = "would have no effect"
 UNKNOWN, UNREADABLE = "is not recognised", "has an invalid value"
 each_preset = pytest.mark.parametrize("name", PRESET_NAMES)
 
 
 def apply_overrides_to_preset(preset: str, text: str) -> Charter:
-    return apply_overrides(
-        load_presets()[preset],
-        parse_overrides(text),
-        group_rules.normalize_rules,
-        group_rules.list_loosened_rules,
-    )
+    return apply_overrides(load_presets()[preset], parse_overrides(text))
 
 
 def list_override_errors(preset: str, text: str) -> list[str]:
@@ -85,7 +77,7 @@ def test_thresholds_are_in_canonical_form(name: str) -> None:
     for terms in (charter.default_poll_policy, *charter.policies_by_poll_kind.values()):
         for term in ("threshold", "group_threshold"):
             if threshold := getattr(terms, term):
-                assert group_rules.normalize_rules({"method": "vote", term: threshold})[term] == threshold
+                assert str(Threshold.parse(threshold)) == threshold
 
 
 @each_preset
@@ -249,18 +241,19 @@ def test_malformed_override_is_rejected(text: str) -> None:
 @pytest.mark.parametrize(
     ("preset", "text", "expected"),
     [
-        ("alac-no-objection", "min_duration=6 days", LOOSER),
-        ("ietf-rough-consensus", "individual.min_duration=27 days", LOOSER),
-        ("w3c-vote", "affiliation_cap=3", LOOSER),
-        ("balanced", "groups=2", LOOSER),
-        ("debian-resolution", "visibility=open", FIXED),
-        ("majority", "threshold=1/3", LOOSER),
-        ("gnso-working-group", "appeal_stages=the chair, the Board", FIXED),
-        ("roberts-two-thirds", "threshold=1/2", LOOSER),
-        ("roberts-two-thirds", "threshold=>1/2 of roll", LOOSER),
-        ("roberts-two-thirds", "methods=vote, choice", LOOSER),
-        ("gnso-council", "threshold=>1/2 of voting", LOOSER),
-        ("roberts-majority", "binding=no", FIXED),
+        ("majority", "threshold=1/3", "below half"),
+        ("balanced", "group_threshold=49%", "below half"),
+        ("majority", "decision_quorum=1/2, or 2 after 3 days", "at least 3"),
+        ("majority", "methods=vote, lottery", "Choose from these voting methods"),
+        ("majority", "methods=nominations", "Choose from these voting methods"),
+        ("majority", "non_response=assent", IGNORED),
+        ("majority", "abstention=against", IGNORED),
+        ("consent", "non_response=against", IGNORED),
+        ("gnso-council", "threshold=>1/2 of voting | non_response=against", IGNORED),
+        ("gnso-council", "start-pdp.abstention=participation_only", IGNORED),
+        ("consent", "tally_method=schulze", IGNORED),
+        ("debian-resolution", "tally_method=lottery", UNREADABLE),
+        ("gnso-council", "start-pdp.houses=most", UNREADABLE),
         ("roberts-majority", "sugar=2", UNKNOWN),
         ("roberts-majority", "policy.min_duration=7 days", UNKNOWN),
         ("roberts-majority", "min_duration=soon", UNREADABLE),
@@ -269,9 +262,32 @@ def test_malformed_override_is_rejected(text: str) -> None:
         ("alac-no-objection", "default_duration=6 days", TOO_SHORT),
     ],
 )
-def test_weakening_or_invalid_override_is_rejected(preset: str, text: str, expected: str) -> None:
+def test_invalid_or_ineffective_override_is_rejected(preset: str, text: str, expected: str) -> None:
     [message] = list_override_errors(preset, text)
     assert expected in message
+
+
+@pytest.mark.parametrize(
+    ("preset", "text", "setting", "expected"),
+    [
+        ("alac-no-objection", "min_duration=6 days", "min_duration", timedelta(days=6)),
+        ("balanced", "groups=2", "groups", 2),
+        ("roberts-two-thirds", "threshold=1/2", "threshold", ">1/2 of voting"),
+        ("gnso-council", "threshold=2/3", "threshold", ">=2/3 of roll"),
+        ("majority", "abstention=not_offered | threshold=2/3", "abstention", "not_offered"),
+        ("majority", "non_response=against | threshold=1/2 of roll", "abstention", "against"),
+        ("apache-lazy-consensus", "methods=vote", "non_response", "no_effect"),
+    ],
+)
+def test_override_can_go_either_way_and_marks_the_preset(preset: str, text: str, setting: str, expected: Any) -> None:
+    charter = apply_overrides_to_preset(preset, text)
+    assert getattr(charter.default_poll_policy, setting) == expected
+    assert charter.is_modified
+
+
+@each_preset
+def test_preset_without_overrides_is_unchanged(name: str) -> None:
+    assert apply_overrides(load_presets()[name], ()) == load_presets()[name]
 
 
 def test_all_override_errors_are_reported_together() -> None:
