@@ -7,7 +7,7 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.domain.delivery_log import NotificationKind
-from bot.ids import MembershipId
+from bot.ids import MembershipId, ParticipantNumber
 from storage.account.delivery_log import Notification
 from storage.db.base import get_table
 from storage.db.session import Session
@@ -41,6 +41,12 @@ def reset_for_membership(session: Session, group_id: int, membership_id: Members
     is_unfinished = col(RollEntry.poll_id).in_(unfinished)
     entries = sa.update(get_table(RollEntry)).where(col(RollEntry.membership_id) == membership_id, is_unfinished)
     session.send(entries.values(notified_at=None))
+
+
+def reset_for_poll(session: Session, poll_id: int, editor: ParticipantNumber | None) -> None:
+    """Mark a poll's voters as not notified, except for the participant who has changed it, if any."""
+    others = (col(RollEntry.poll_id) == poll_id) & col(RollEntry.number).is_distinct_from(editor)
+    session.send(sa.update(get_table(RollEntry)).where(others).values(notified_at=None))
 
 
 def list_times_in_open_secret_polls(

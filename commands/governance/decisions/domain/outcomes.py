@@ -53,6 +53,7 @@ class DesignationRuledOutMessages:
     NO_MAJORITY = Text("The votes in favour do not outnumber the votes against.")
     MAJORITY = Text("There are more votes in favour than against.")
     NOT_UNANIMOUS = Text("Support is not unanimous.")
+    NEEDS_VOTE = Text("An objection is unresolved, so only a vote can adopt the proposal.")
     NO_QUORUM = Text("The quorum was not reached.")
 
 
@@ -100,6 +101,9 @@ def find_designation_exclusion_reason(
         no_stated_support = (evidence.in_favor_count == 0, reasons.UNSUPPORTED)
         checks_by_designation["consensus"] = [no_quorum, (sustained, reasons.OBJECTION_SUSTAINED), no_stated_support]
     checks = checks_by_designation.get(outcome, [])
+    if sustained and tuple(designations) == DEFAULT_DESIGNATIONS and is_adopting_designation(outcome) is not False:
+        # No published rule lets a facilitator decide over an objection here.
+        checks = [(evidence.has_fallback_vote, reasons.NEEDS_VOTE), *checks, no_majority]
     if is_adopting_designation(outcome):
         checks.append((evidence.unanswered_comment_count > 0, reasons.UNANSWERED_COMMENT))
     return next((reason for applies, reason in checks if applies), None)

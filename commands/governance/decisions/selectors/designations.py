@@ -23,6 +23,7 @@ from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.selectors import determination
 from commands.polls.selectors.charter_limits import get_poll_policy
 from commands.polls.selectors.public_calls import make_respond_buttons
+from commands.polls.views.consensus import list_vote_buttons
 from commands.polls.views.determinations import format_consensus_level, get_lowercase_level_translations
 from storage.db.normalize import normalize_name
 from storage.decisions import decisions
@@ -156,6 +157,8 @@ def _parse_designation(ctx: Context, poll: Poll, raw: str) -> str:
         text = Text("The outcome cannot be recorded as “{outcome}”. {reason}", outcome=outcome, reason=reason)
         if reason is DesignationRuledOutMessages.UNANSWERED_COMMENT:
             raise CommandError(text, buttons=make_respond_buttons(ctx.tx, poll.group_id, poll.id))
+        if reason is DesignationRuledOutMessages.NEEDS_VOTE:
+            raise CommandError(text, buttons=list_vote_buttons(poll))
         raise invalid_argument_error("designation", text)
     return chosen
 

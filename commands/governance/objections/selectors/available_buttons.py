@@ -31,6 +31,7 @@ from commands.governance.objections.commands import (
     WithdrawObjection,
 )
 from commands.governance.objections.views import cards, discussion
+from commands.polls.views.consensus import list_vote_buttons
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.states import PollStatus
 
@@ -52,6 +53,8 @@ def list_objection_buttons(ctx: Context, objection: Objection) -> list[Button]:
     has_final_response = objection.is_public_comment and objection.response_seq is not None
     if is_member and not has_final_response:
         offer(Text("Respond"), RespondToObjection, permissions.require_can_respond)
+    if is_member and not objection.is_comment and passes_guard(permissions.require_can_respond, ctx, objection):
+        buttons += list_vote_buttons(objection.poll)
     if is_facilitator:
         buttons += _list_amendment_buttons(ctx, objection)
     if objection.state == ObjectionStatus.ANSWERED and passes_guard(permissions.require_can_maintain, ctx, objection):

@@ -14,7 +14,7 @@ from math import isqrt
 from typing import Final
 
 from bot.domain.charter_values import MIN_VOTERS_FOR_DECISION, QuorumRule
-from bot.domain.polls.methods import OBJECT
+from bot.domain.polls.methods import AGREE, OBJECT
 from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod, count_votes_needed_for_quorum
 from bot.domain.polls.results import ResultRow
 from bot.frozen import frozen
@@ -107,3 +107,24 @@ def calculate_effective_quorum(quorum: int, eligible_voters: int, exclusions: Qu
         if quorum
         else 0
     )
+
+
+def count_silence_quorum(rules: PollRules, roll: RollSize | ResultRow) -> int:
+    """Return how many voters must agree, or be notified and silent, for a poll with a silence quorum to pass.
+
+    New members raise it, because their silence counts too. The proposer is never enough, if there is anybody else.
+    """
+    half = count_votes_needed_for_quorum(Fraction(1, 2), roll.available_count)
+    return max(rules.silence_quorum, half, min(2, roll.eligible_count))
+
+
+def is_silence_quorum_met(rules: PollRules, overall: ResultRow) -> bool:
+    """Return whether agreement and silence together replace a poll's decision quorum."""
+    assent = overall.count(AGREE) + overall.silent_count
+    return rules.has_active_silence_quorum and assent >= count_silence_quorum(rules, overall)
+
+
+def has_higher_quorum(rules: PollRules, other: PollRules) -> bool:
+    """Return whether some rules need more responses than others, or lack their way of passing in silence."""
+    loses_silence = other.has_active_silence_quorum and not rules.has_active_silence_quorum
+    return rules.decision_quorum > other.decision_quorum or loses_silence

@@ -18,7 +18,12 @@ from bot.domain.polls.verdict import ResultReason, Verdict
 from bot.frozen import frozen
 from commands.polls.domain.counting import totals
 from commands.polls.domain.counting.elections import ElectionResult, count_election
-from commands.polls.domain.counting.quorum import NO_QUORUM_EXCLUSIONS, QuorumExclusions
+from commands.polls.domain.counting.quorum import (
+    NO_QUORUM_EXCLUSIONS,
+    QuorumExclusions,
+    calculate_effective_quorum,
+    is_silence_quorum_met,
+)
 from commands.polls.domain.counting.silence import UnnotifiedVoter, add_reach
 from commands.polls.domain.disclosure import has_too_few_secret_votes, merge_groups_with_few_votes
 
@@ -65,6 +70,9 @@ def count_poll(
     if unnotified is not None:
         overall = add_reach(overall, unnotified, is_secret=rules.is_secret)
         group_rows = tuple(add_reach(row, unnotified, is_secret=rules.is_secret) for row in group_rows)
+    if is_silence_quorum_met(rules, overall):
+        quorum = calculate_effective_quorum(rules.response_quorum, overall.eligible_count, exclusions)
+        overall = replace(overall, decision_quorum=quorum)
     merged_row: ResultRow | None = None
     if rules.is_secret and rules.stakeholder_threshold:
         group_rows, merged_row = merge_groups_with_few_votes(group_rows)
@@ -216,6 +224,7 @@ class _Count:
 def _reach_verdict(count: _Count, election_result: ElectionResult | None) -> Verdict:
     """Apply the rules in order. Each check returns a verdict if its rule settles the poll, and otherwise None."""
     for check in (
+        _check_consensus,
         _check_silence,
         _check_quorum,
         _check_abstentions,
@@ -235,6 +244,19 @@ def _reach_verdict(count: _Count, election_result: ElectionResult | None) -> Ver
         if verdict := check(count):
             return verdict
     return _make_passing_verdict(count)
+
+
+def _check_consensus(count: _Count) -> Verdict | None:
+    """Settle a consensus poll that is blocked whatever its turnout, or that too few voters knew of."""
+    rules = count.rules
+    overall = count.overall
+    if count.objections.open:
+        return _check_vetoes(count) if rules.has_fallback_vote else None
+    lacks_quorum = overall.quorum_vote_count < overall.decision_quorum and not is_silence_quorum_met(rules, overall)
+    lacks_support = overall.voted_count + overall.silent_count < rules.min_votes_in_favor
+    if rules.has_active_silence_quorum and (lacks_quorum or lacks_support):
+        return count.make_verdict(ResultReason.TOO_FEW_REACHED)
+    return None
 
 
 def _check_silence(count: _Count) -> Verdict | None:
@@ -316,9 +338,12 @@ def _check_votes_in_favor(count: _Count) -> Verdict | None:
     overall = count.overall
     threshold = rules.threshold
     support = overall.sum_votes(count.leaders)
+    overruled = count.objections.overruled_people
+    if overruled and support <= overruled and OBJECT in rules.method.traits.blocking_choices:
+        # Silence cannot outweigh an objection.
+        return count.make_verdict(ResultReason.BELOW_THRESHOLD, required_count=overruled + 1)
     if rules.silence_is_assent:
-        silent = overall.available_count - overall.voted_count
-        support += min(silent, overall.reach.notified_count) if overall.reach else silent
+        support += overall.silent_count
     needed = rules.min_votes_in_favor if support < rules.min_votes_in_favor else 0
     if threshold and overall.meets_threshold is False and (threshold != MAJORITY or rules.method.has_custom_options):
         needed = max(needed, threshold.count_required_votes(overall.count_threshold_base(threshold.base)))

@@ -1,0 +1,75 @@
+"""The rules of consensus polls: when silence agrees, and what can follow an objection.
+
+They are Convenor's own. Published rules keep their meaning of silence, and their way of settling objections.
+`views.consensus` has the words.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+from typing import Final
+
+from bot.domain.charters import PollPolicy
+from bot.domain.polls.methods import OBJECT, VotingMethod
+from bot.domain.polls.poll_rules import PollRules
+from bot.parse.quorum import DEFAULT_QUORUM
+from storage.polls.polls import Poll
+from storage.polls.states import VoteVisibility
+
+SILENCE_PERIOD: Final = timedelta(days=3)
+"""The working time that members get to object to a new text, before their silence agrees."""
+CONSENSUS_METHODS: Final = frozenset(method for method in VotingMethod if OBJECT in method.traits.fixed_choices)
+"""The methods that ask whether anybody objects."""
+
+
+def has_binding_vote(policy: PollPolicy) -> bool:
+    """Return whether the count of a yes/no vote decides under a policy."""
+    return policy.is_binding and VotingMethod.VOTE in policy.methods and not policy.designations
+
+
+def list_policy_methods(policy: PollPolicy) -> tuple[str, ...]:
+    """List the methods that a policy governs, with its default first.
+
+    Rules with only a vote also allow consent, which needs that vote's quorum and thresholds, and no objection.
+    Objections are never secret, so compulsory secret ballots leave no consensus method.
+    """
+    if policy.visibility == VoteVisibility.SECRET:
+        return tuple(name for name in policy.methods if name not in CONSENSUS_METHODS)
+    if has_binding_vote(policy) and CONSENSUS_METHODS.isdisjoint(policy.methods):
+        return (*policy.methods, VotingMethod.CONSENT.value)
+    return policy.methods
+
+
+def add_fallback_vote(poll: Poll, policy: PollPolicy) -> PollRules:
+    """Return the rules of a poll that is opening, noting whether only a vote can overcome an objection."""
+    seeks_consensus = poll.method in (*CONSENSUS_METHODS, VotingMethod.HUM) and poll.is_proposal and not poll.purpose
+    return replace(poll.rules, has_fallback_vote=seeks_consensus and has_binding_vote(policy))
+
+
+def can_silence_replace_quorum(poll: Poll, policy: PollPolicy) -> bool:
+    """Return whether silence can replace a poll's decision quorum, once the poll is long enough.
+
+    It replaces only Convenor's default, and never speaks for a stakeholder group. An open poll keeps its rules.
+    """
+    is_allowed = policy.decision_quorum == DEFAULT_QUORUM and not (policy.last_call or poll.purpose)
+    is_promised = bool(poll.rules.silence_quorum) or not poll.has_opened
+    return is_allowed and is_promised and replace(poll.rules, decision_quorum=0).can_pass_in_silence
+
+
+def add_silence_quorum(rules: PollRules) -> PollRules:
+    """Let silence meet the initial quorum of `with_decision_quorum`, from the time at which that is reduced.
+
+    The quorum of a group of two cannot fall, but it waits for its reduction like any other.
+    """
+    return replace(rules, silence_quorum=rules.decision_quorum, reduced_decision_quorum=rules.lowest_decision_quorum)
+
+
+def is_silence_agreement(poll: Poll) -> bool:
+    """Return whether the silence of a notified voter can help to make a decision in a poll that has opened."""
+    return poll.is_proposal and poll.rules.can_pass_in_silence
+
+
+def can_pass_unless_objected(poll: Poll) -> bool:
+    """Return whether silence carries a poll at its deadline, without a facilitator's determination."""
+    return poll.is_binding and poll.rules.can_pass_in_silence and not poll.rules.is_determined_by_facilitator
