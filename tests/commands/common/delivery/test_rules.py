@@ -7,11 +7,10 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.domain import delivery_log as rules
 from bot.domain.delivery_log import DeliveryReason, DeliveryState, NotificationKind, Speed
 from bot.domain.notifications import NotificationFrequency, NotificationSchedule
 from bot.ids import PersonId
-from commands.common.delivery import policies
+from commands.common.delivery import policies, timing
 from commands.common.delivery.invitees import limit_speed
 from commands.common.delivery.timing import Recipient, apply_daily_limit, apply_delays, select_by_sender
 from storage.account.delivery_log import Notification
@@ -58,12 +57,12 @@ def test_limit_counts_one_senders_other_messages_of_the_day(third: Notification,
 def test_invitee_gets_one_email_a_day_and_nothing_at_once() -> None:
     last_emails = (None, MONDAY - DAY, MONDAY - MINUTE)
     assert [apply_daily_limit(DAILY, MONDAY, last) for last in last_emails] == [MONDAY, MONDAY, MONDAY + DAY]
-    assert [*map(limit_speed, Speed)] == [Speed.DAILY, Speed.DAILY, Speed.DIGEST]
+    assert [*map(limit_speed, Speed)] == [Speed.DAILY, Speed.DAILY, Speed.SILENT]
 
 
 def test_urgent_item_joins_a_daily_message_that_is_no_later() -> None:
-    assert rules.get_send_time(DAILY, Speed.AT_ONCE, MONDAY - 2 * MINUTE) == (MONDAY, DeliveryReason.NEXT_MESSAGE)
-    assert rules.get_send_time(DAILY, Speed.AT_ONCE, MONDAY - 3 * MINUTE) == (MONDAY - MINUTE, DeliveryReason.AT_ONCE)
+    assert timing.get_send_time(DAILY, Speed.AT_ONCE, MONDAY - 2 * MINUTE) == (MONDAY, DeliveryReason.NEXT_MESSAGE)
+    assert timing.get_send_time(DAILY, Speed.AT_ONCE, MONDAY - 3 * MINUTE) == (MONDAY - MINUTE, DeliveryReason.AT_ONCE)
 
 
 @pytest.mark.parametrize(
@@ -77,7 +76,7 @@ def test_urgent_item_joins_a_daily_message_that_is_no_later() -> None:
 def test_weekly_message_reminds_if_it_is_ahead_and_near_the_deadline(
     after: datetime, time_left: timedelta, expected: datetime
 ) -> None:
-    assert rules.find_reminder_time(WEEKLY, after, MONDAY + time_left, None) == (
+    assert timing.find_reminder_time(WEEKLY, after, MONDAY + time_left, None) == (
         expected,
         DeliveryReason.BEFORE_DEADLINE,
     )
@@ -86,5 +85,5 @@ def test_weekly_message_reminds_if_it_is_ahead_and_near_the_deadline(
 def test_overdue_item_gets_a_notice_in_each_of_three_weeks() -> None:
     due_at = MONDAY - MINUTE
     earlier_notices = (None, due_at - MINUTE, due_at, due_at + 7 * DAY, due_at + 14 * DAY)
-    times = [rules.find_overdue_notice_time(DAILY, due_at, due_at, notified_at) for notified_at in earlier_notices]
+    times = [timing.find_overdue_notice_time(DAILY, due_at, due_at, notified_at) for notified_at in earlier_notices]
     assert [(time[0] - MONDAY).days if time else None for time in times] == [0, 0, 7, 14, None]

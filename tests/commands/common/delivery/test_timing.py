@@ -9,9 +9,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.dates.series import DayRange
-from bot.domain import delivery_log as rules
-from bot.domain.delivery_log import DeliveryReason, Speed
+from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, DeliveryReason, Speed
 from bot.domain.notifications import NotificationFrequency, NotificationSchedule
+from commands.common.delivery import timing
 
 SCHEDULES = st.builds(
     NotificationSchedule,
@@ -38,14 +38,14 @@ def test_there_is_one_reminder_and_it_leaves_time_to_act(
     schedule: NotificationSchedule, now: datetime, time_left: timedelta
 ) -> None:
     deadline = now + time_left
-    time = rules.find_reminder_time(schedule, now, deadline, None)
+    time = timing.find_reminder_time(schedule, now, deadline, None)
     assert time is not None
     send_at, _ = time
-    assert rules.find_reminder_time(schedule, send_at, deadline, send_at) is None
+    assert timing.find_reminder_time(schedule, send_at, deadline, send_at) is None
     if send_at != now:
-        assert now < send_at <= deadline - rules.MIN_NOTICE_BEFORE_DEADLINE
-        assert rules.is_daytime(schedule, send_at)
-        again = rules.find_reminder_time(schedule, send_at - datetime.resolution, deadline, None)
+        assert now < send_at <= deadline - timing.MIN_NOTICE_BEFORE_DEADLINE
+        assert timing.is_daytime(schedule, send_at)
+        again = timing.find_reminder_time(schedule, send_at - datetime.resolution, deadline, None)
         assert again is not None
         assert again[0] <= send_at, "planning again does not postpone it"
 
@@ -54,17 +54,17 @@ def test_there_is_one_reminder_and_it_leaves_time_to_act(
 def test_an_item_is_sent_immediately_or_leaves_time_to_act(
     schedule: NotificationSchedule, speed: Speed, now: datetime, time_left: timedelta
 ) -> None:
-    send_at, _ = rules.get_send_time(schedule, speed, now, now + time_left)
-    assert send_at == now or now < send_at <= now + time_left - rules.MIN_NOTICE_BEFORE_DEADLINE
+    send_at, _ = timing.get_send_time(schedule, speed, now, now + time_left)
+    assert send_at == now or now < send_at <= now + time_left - timing.MIN_NOTICE_BEFORE_DEADLINE
 
 
 @given(SCHEDULES, SPEEDS, TIMES)
 def test_without_a_deadline_an_item_is_sent_in_working_hours_while_it_is_new(
     schedule: NotificationSchedule, speed: Speed, now: datetime
 ) -> None:
-    send_at, _ = rules.get_send_time(schedule, speed, now)
-    assert now < send_at < now + rules.NEW_ITEM_NOTIFICATION_WINDOW
-    assert rules.is_daytime(schedule, send_at)
+    send_at, _ = timing.get_send_time(schedule, speed, now)
+    assert now < send_at < now + NEW_ITEM_NOTIFICATION_WINDOW
+    assert timing.is_daytime(schedule, send_at)
     assert schedule.is_working_day(schedule.get_local_date(send_at))
 
 
@@ -84,7 +84,7 @@ def test_without_a_deadline_an_item_is_sent_in_working_hours_while_it_is_new(
 def test_an_item_takes_the_first_time_that_applies(
     speed: Speed, now: tuple[int, ...], deadline: tuple[int, ...], expected: tuple[int, ...]
 ) -> None:
-    send_at, _ = rules.get_send_time(
+    send_at, _ = timing.get_send_time(
         NotificationSchedule("UTC"), speed, make_december_time(*now), make_december_time(*deadline)
     )
     assert send_at == make_december_time(*expected)
@@ -110,7 +110,7 @@ def test_a_reminder_takes_the_first_time_that_applies(
     reason: DeliveryReason,
 ) -> None:
     schedule = NotificationSchedule("UTC", frequency)
-    time = rules.find_reminder_time(schedule, make_december_time(*now), make_december_time(*deadline), None)
+    time = timing.find_reminder_time(schedule, make_december_time(*now), make_december_time(*deadline), None)
     assert time == (make_december_time(*expected), reason)
 
 
@@ -123,5 +123,5 @@ def test_a_chain_of_holidays_holds_a_message_no_longer_than_one() -> None:
 @pytest.mark.parametrize(("deadline", "expected_day"), [((7, 18), 3), ((8, 0), 3), ((8, 1), 7)])
 def test_a_weekly_reader_hears_of_an_item_before_its_last_day(deadline: tuple[int, int], expected_day: int) -> None:
     schedule = NotificationSchedule("UTC", NotificationFrequency.WEEKLY)
-    send_at, _ = rules.get_send_time(schedule, Speed.DAILY, make_december_time(2, 10), make_december_time(*deadline))
+    send_at, _ = timing.get_send_time(schedule, Speed.DAILY, make_december_time(2, 10), make_december_time(*deadline))
     assert send_at == make_december_time(expected_day, 9)
