@@ -119,6 +119,14 @@ def is_number(word: str) -> bool:
     )
 
 
+def find_weekday(phrase: str) -> int | None:
+    """Return the weekday that a phrase such as "on monday" or "last monday" names alone. Monday is 0."""
+    for terms in to_grammar_terms_per_language(phrase):
+        if match := re.fullmatch(rf"(?:(?:the|at|last) )*({WEEKDAY_PATTERN})(?: last)?", terms):
+            return WEEKDAYS.index(match[1])
+    return None
+
+
 def is_time_only(phrase: str) -> bool:
     """Return whether a phrase is a time without a day: "15:00" or "the afternoon", but not "2h"."""
     if any(re.fullmatch(_FEW_HOURS, terms) for terms in to_grammar_terms_per_language(phrase)):

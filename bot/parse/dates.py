@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Final
 
@@ -16,8 +17,8 @@ from bot.dates import (
     InvalidDateError,
     parse_datetime,
 )
-from bot.dates.predicates import split_date_alternatives
-from bot.dates.timezones import get_timezone
+from bot.dates.predicates import find_weekday, split_date_alternatives
+from bot.dates.timezones import get_timezone, to_local_date
 from bot.errors import (
     format_nonexistent_date_error,
 )
@@ -128,6 +129,29 @@ def has_time_of_day(text: str, locale: UserLocale, now: datetime, due: datetime)
         return parse_instant(text, locale, now, DayBoundary.END) == due
     except ValueError:
         return False
+
+
+def parse_past_day(text: str, locale: UserLocale, now: datetime) -> datetime:
+    """Parse today or an earlier day. A weekday, or a date of the last half year without its year, is the last one.
+
+    Raises:
+        ArgumentConversionError: The day is invalid, ambiguous or in the future.
+    """
+
+    def parse(days_ago: int) -> datetime:
+        return parse_datetime_argument(text, locale, now - timedelta(days=days_ago), DayBoundary.FIRST_DAY)
+
+    if (weekday := find_weekday(text)) is not None:
+        today = to_local_date(now, locale.timezone)
+        text = str(today - timedelta(days=(today.weekday() - weekday) % 7))
+    # A calendar date is the same whether it is read six or seven months ago. "Yesterday" is not.
+    with suppress(ArgumentConversionError):
+        if (earlier := parse(183)) == parse(215) and earlier <= now and any(map(str.isdecimal, text)):
+            return earlier
+    when = parse(0)
+    if to_local_date(when, locale.timezone) > to_local_date(now, locale.timezone):
+        raise ArgumentConversionError(Text("“{input}” is in the future. Enter today or an earlier day.", input=text))
+    return when
 
 
 def parse_plausible_date(ctx: CommandContext[T], text: str, now: datetime, purpose: DayBoundary) -> datetime:

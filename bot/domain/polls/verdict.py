@@ -23,6 +23,8 @@ class ResultReason(StrEnum):
     """`voting_group_count` stakeholder groups voted, and `required_count` are required."""
     GROUPS_NOT_REACHED = "groups_not_reached"
     """It would have passed, but nobody in the stakeholder groups in `failing_group_names` could be notified."""
+    NOT_CONFIRMED = "not_confirmed"
+    """A record needed the agreement of a facilitator, and did not get it."""
     TOO_FEW_REACHED = "too_few_reached"
     """Nobody's objection is open, but too few voters were notified for their silence to decide."""
     OBJECTED = "objected"
@@ -73,6 +75,7 @@ NO_RESULT_REASONS = (
     ResultReason.NO_GROUP_QUORUM,
     ResultReason.TOO_FEW_GROUPS,
     ResultReason.GROUPS_NOT_REACHED,
+    ResultReason.NOT_CONFIRMED,
     ResultReason.TOO_FEW_REACHED,
 )
 """The reasons that leave a poll without a result because participation was insufficient."""

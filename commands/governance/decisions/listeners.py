@@ -22,16 +22,18 @@ from storage.polls import binding_polls, polls
 def record_decision_or_request_determination(ctx: Context, event: PollEnded) -> None:
     """Record the decision of a closed poll, or ask for its outcome to be determined.
 
-    If the rules leave the outcome to a person, those who are eligible are notified, unless a meeting agreed
-    the proposal and nobody opposed it. Otherwise a binding poll that passed or was rejected becomes a decision.
+    If the rules leave the outcome to a person, those who are eligible are notified.
+    Otherwise a binding poll that passed or was rejected becomes a decision.
     Cancelled polls are ignored, and so is a vote on an amendment, which is only a step of its proposal.
     """
     poll = polls.get_by_key(ctx.tx, event.poll_key)
     if event.end_reason is PollEndReason.CANCELLED:
         return
-    if determination.is_determined_by_person(poll):
-        if not determining.determine_if_unopposed(ctx, poll):
-            determining.request_determination(ctx, poll)
+    if poll.is_record:
+        if determination.is_determined_by_person(poll) or get_outcome(ctx.tx, poll).is_adopted:
+            determining.finalize_record(ctx, poll)
+    elif determination.is_determined_by_person(poll):
+        determining.request_determination(ctx, poll)
     elif poll.is_binding and poll.purpose != binding_polls.AMENDMENT_BINDING_POLL_KIND:
         has_passed = event.end_reason is PollEndReason.PASSED
         if has_passed or get_outcome(ctx.tx, poll).is_adopted is False:  # A tie or a missed quorum decides nothing.

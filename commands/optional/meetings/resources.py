@@ -268,7 +268,12 @@ RESOURCES = (
     Mutation("meetings/{meeting}/adjourn", commands.AdjournMeeting, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/apologies", commands.SendApologies, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/confirm", commands.ConfirmMeetingWithEmptyAgenda, returns="meetings/{meeting}"),
-    Mutation("meetings/{meeting}/decide", commands.OpenConsensusCallFromMeeting, returns="meetings/{meeting}"),
+    Mutation(
+        "meetings/{meeting}/decide",
+        commands.RecordMeetingDecision,
+        returns="meetings/{meeting}",
+        operation_id="open_consensus_call_from_meeting",
+    ),
     Mutation("meetings/{meeting}/floor", commands.GiveFloor, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/order", commands.RaisePointOfOrder, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/speak", commands.RequestToSpeak, returns="meetings/{meeting}"),

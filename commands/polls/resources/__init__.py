@@ -17,6 +17,7 @@ from commands.polls.commands.editing import (
 )
 from commands.polls.commands.managing import BreakTie, ReassignPoll, RecuseFromPoll, RemindVoters
 from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
+from commands.polls.commands.recording import RecordDecision
 from commands.polls.commands.viewing import ListPolls, ShowPoll
 from commands.polls.commands.voting import CastVote
 from commands.polls.resources import chosen_time, detail, lists, results, votes
@@ -52,5 +53,6 @@ RESOURCES = (
     Mutation("polls/{poll}/reschedule", ReschedulePoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/start", StartPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/tiebreak", BreakTie, returns="polls/{poll}"),
+    Mutation("records", RecordDecision, returns="polls/{poll}"),
     Mutation("calls", OpenConsensusOrPublicCall, returns="polls/{poll}"),
 )

@@ -12,7 +12,7 @@ from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.extra_texts import get_extra_texts
 from bot.domain.polls.results import PollResult, ResultRow
 from storage.charters.charters import PollCharter
-from storage.polls import personnel, polls, voter_rolls
+from storage.polls import agreements, personnel, polls, voter_rolls
 from storage.polls.alternates import AvailableAlternate
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
@@ -43,6 +43,8 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
         "opens": audit_chain.format_timestamp(poll.opens_at),
         "closes": audit_chain.format_timestamp(poll.closes_at),
     }
+    if poll.is_record:
+        facts["agreed_on"] = poll.get_agreement().agreed_on.isoformat()
     if poll.meeting_short_id:
         facts["meeting"] = poll.meeting_short_id
     if poll_charter.is_binding_on_poll:
@@ -56,6 +58,8 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
 def make_voter_facts(tx: UnitOfWork, poll: Poll, alternates: Sequence[AvailableAlternate]) -> dict[str, AuditValue]:
     """Return who may vote in a poll that has just opened, as audit facts that only members may read."""
     facts: dict[str, AuditValue] = {"roll": _make_roll_facts(tx, poll)}
+    if poll.is_record:
+        facts["present"] = [*sorted(agreements.get_attendee_numbers(tx, poll.id))]
     if alternates:
         facts["substitutes"] = [
             {"participant": alternate.participant_number, "for": alternate.represented_participant_number}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from bot.domain.notifications import MemberState
 from bot.domain.polls.results import PollResult, ResultRow
 from bot.domain.polls.verdict import ResultReason
 from bot.frozen import frozen
-from bot.ids import PersonId
+from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
 from commands.polls.domain.counting.silence import LAST_CALL_PERIOD, UnnotifiedVoter, add_reach, list_silent_rows
 from commands.polls.domain.details import is_informal
@@ -48,6 +48,11 @@ class RollReach:
             for voter in self.voters
             if not voter.is_notified and (is_final or not voter.has_outdated_vote)
         ]
+
+    def with_taken_part(self, numbers: Collection[ParticipantNumber]) -> RollReach:
+        """Return a copy in which some voters are not silent, because a record lists them as present."""
+        voters = [voter._replace(has_taken_part=True) if voter.number in numbers else voter for voter in self.voters]
+        return replace(self, voters=voters)
 
     def add_outdated_votes(self, row: ResultRow) -> ResultRow:
         """Return a row whose reach counts the votes that an edit has invalidated."""

@@ -25,11 +25,12 @@ from commands.governance.decisions.selectors.designations import (
     parse_outcome,
 )
 from commands.governance.decisions.services.implementing import IMPLEMENTATION_UPDATE_REQUEST_JOB
+from commands.governance.decisions.services.reviewing import mark_superseded
 from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.selectors import determination
 from commands.polls.selectors.charter_limits import get_poll_policy
-from commands.polls.selectors.meeting_agreements import find_evidence_if_unopposed
 from commands.polls.selectors.outcome import get_outcome
+from commands.polls.selectors.records import needs_determination
 from commands.polls.services.closing.announcing import announce_changed_outcome
 from storage import audit
 from storage.account import delivery_log
@@ -97,6 +98,7 @@ def determine_single_outcome(ctx: Context, command: DetermineOutcome) -> datetim
     seq = audit.log_event(ctx, DecisionAudit.DETERMINED, entity, facts, rationale=rationale)
     _store_determination(ctx, [poll], number, seq, outcome, challenge_until, before)
     pending_outcomes.clear_pending(tx, poll.id)
+    _supersede_replaced_record(ctx, poll)
     if poll.parent_id is None or before is not None:
         announce_changed_outcome(ctx, poll)
     else:
@@ -130,33 +132,16 @@ def determine_item_outcomes(ctx: Context, command: DetermineOutcome) -> datetime
     return until
 
 
-def determine_if_unopposed(ctx: Context, poll: Poll) -> bool:
-    """Adopt what a meeting agreed and nobody opposed, using the first fitting designation that adopts.
-
-    Returns:
-        False if a person has to determine the outcome.
-    """
-    tx = ctx.tx
-    evidence = find_evidence_if_unopposed(ctx, poll)
-    if evidence is None:
-        return False
-    designations = list_consensus_designations(tx, poll)
-    designation = next(
-        (
-            candidate
-            for candidate in designations
-            if is_adopting_designation(candidate)
-            and not outcomes.find_designation_exclusion_reason(candidate, designations, evidence)
-        ),
-        None,
-    )
-    if designation is None or poll.meeting_short_id is None:
-        return False
-    number = short_ids.allocate_number(tx, poll.group_id, "decision")
+def finalize_record(ctx: Context, poll: Poll) -> None:
+    """Adopt a record that was upheld, with its recorder as the declarer, or ask a chair to determine it."""
+    designation = _find_record_designation(ctx.tx, poll)
+    if designation is None:
+        request_determination(ctx, poll)
+        return
+    number = short_ids.allocate_number(ctx.tx, poll.group_id, "decision")
     challenge_until = _find_challenge_deadline(ctx, poll)
     facts = {
         "poll": poll.short_id,
-        "meeting": poll.meeting_short_id,
         **outcomes.make_outcome_audit_facts(DeterminedOutcome(designation, is_adopted=True)),
     }
     if challenge_until:
@@ -166,8 +151,34 @@ def determine_if_unopposed(ctx: Context, poll: Poll) -> bool:
     )
     (row,) = _add_decisions(ctx, [poll], number, seq)
     row.outcome = designation
+    row.declarer = poll.proposer
     row.challenge_until = challenge_until
-    return True
+    _supersede_replaced_record(ctx, poll)
+
+
+def _find_record_designation(tx: UnitOfWork, poll: Poll) -> str | None:
+    """Return the first designation that adopts and fits an undisputed record, or None if a chair has to choose."""
+    if not determination.is_determined_by_person(poll):
+        return outcomes.DEFAULT_DESIGNATIONS[0]
+    if needs_determination(tx, poll):
+        return None
+    evidence = determination.collect_evidence(tx, poll)
+    designations = list_consensus_designations(tx, poll)
+    adopting = filter(is_adopting_designation, designations)
+    return next(
+        (name for name in adopting if not outcomes.find_designation_exclusion_reason(name, designations, evidence)),
+        None,
+    )
+
+
+def _supersede_replaced_record(ctx: Context, poll: Poll) -> None:
+    """Supersede the final record that a poll corrects, if there is one and the correction has been adopted."""
+    if poll.agreement is None or poll.agreement.replaced_poll_id is None:
+        return
+    earlier = decisions.find_for_poll(ctx.tx, poll.agreement.replaced_poll_id)
+    later = decisions.find_for_poll(ctx.tx, poll.id)
+    if earlier and earlier.is_in_force and later and later.is_adopted:
+        mark_superseded(ctx, earlier, later)
 
 
 def _add_decisions(

@@ -13,6 +13,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.decisions.selectors.entities import get_decision
+from commands.polls.domain.records import is_vote
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.services.closing.announcing import announce_changed_outcome
 from storage import action_items, audit
@@ -50,6 +51,11 @@ def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:
                 decision=later.short_id,
             ),
         )
+    if is_vote(decision.poll) and not is_vote(later.poll):
+        text = Text(
+            "{decision} was decided by vote, so only another vote can supersede it.", decision=decision.short_id
+        )
+        raise invalid_argument_error("by", text)
     seq = audit.log_event(ctx, DecisionAudit.SUPERSEDED, decision, {"by": later.short_id})
     item_decisions = [
         affected for affected in decisions.list_for_poll_items(ctx.tx, decision.poll_id) if affected.is_in_force

@@ -33,9 +33,10 @@ from commands.polls.commands.editing import EditPoll
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
 from commands.polls.domain.versions import Amendment, Passage
 from commands.polls.views import versions
-from commands.polls.views.consensus import list_ways_forward
+from commands.polls.views.consensus import list_vote_buttons, list_ways_forward
 from commands.polls.views.edit_notices import LARGE_CHANGE_NOTICE
 from commands.polls.views.labels import format_objection_author, make_details_button
+from commands.polls.views.records import make_edit_record_button
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.polls import Poll
 
@@ -272,6 +273,11 @@ def render_response_request(objection: Objection) -> InboxItem:
         news = Text("{name} maintains their objection.", name=name)
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=objection), objection.group_id)
     lead = _format_response_deadline(objection.poll)
+    if objection.poll.is_record and not objection.is_comment:
+        choices = (make_edit_record_button(objection.poll), respond, *list_vote_buttons(objection.poll))
+        return _make_inbox_item(
+            objection, Text("Disputed"), Text("{name} disputes the record.", name=name), *choices, quote=objection.text
+        )
     ways_forward = () if objection.is_comment else list_ways_forward(objection.poll)
     buttons = ways_forward or (make_details_button(objection.poll),)
     return _make_inbox_item(objection, lead, news, respond, *buttons, quote=objection.text)

@@ -165,8 +165,8 @@ class RunningMeetingView:
         return (
             self._make_next_speaker_button(),  # Shown even if the queue is empty, since a message is not updated.
             button_for(
-                Text("Open consensus poll"),
-                partial(commands.OpenConsensusCallFromMeeting, meeting=self.meeting),
+                Text("Record decision"),
+                partial(commands.RecordMeetingDecision, meeting=self.meeting),
                 self.meeting.group_id,
             ),
             *self._make_action_item_buttons(),

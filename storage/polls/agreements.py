@@ -1,0 +1,61 @@
+"""Records of what a group has already agreed. Each is a consensus poll, with a day and a list of those present."""
+
+from collections.abc import Iterable
+from datetime import date
+
+import sqlalchemy as sa
+from sqlmodel import Field, col, select
+
+from bot.i18n import Text
+from bot.ids import ParticipantNumber
+from storage.db.base import Model, get_table, participant_key, personal_column
+from storage.db.row_changes import audit_table, delete_rows, insert_rows
+from storage.db.session import Session
+
+
+class Agreement(Model, table=True):
+    """What makes a consensus poll a record. The poll's proposer is its recorder."""
+
+    __tablename__ = "agreement"
+
+    poll_id: int = Field(default=None, foreign_key="poll.id", primary_key=True)
+    agreed_on: date
+    needs_confirmation: bool
+    """Whether a facilitator has to agree first. It follows from the recorder's standing when they posted it."""
+    replaced_poll_id: int | None = Field(default=None, foreign_key="poll.id")
+    """The final record that this one supersedes, once it is final itself."""
+
+
+class AgreementAttendee(Model, table=True):
+    """A participant whom a record lists as present."""
+
+    __tablename__ = "agreement_attendee"
+    __table_args__ = (participant_key("participant_number"),)
+
+    poll_id: int = Field(foreign_key="poll.id", primary_key=True)
+    participant_number: ParticipantNumber = personal_column(
+        Text("recorded decisions that list you as present"), survives_erasure=True, primary_key=True, sa_type=sa.Integer
+    )
+    group_id: int
+
+
+audit_table(
+    Agreement,
+    lambda row: Text("Poll {poll}", poll=row.poll),
+    columns=("agreed_on", "needs_confirmation", "replaced_poll_id"),
+)
+audit_table(AgreementAttendee, lambda row: Text("Attendance recorded in {poll}", poll=row.poll), columns=("group_id",))
+
+
+def get_attendee_numbers(session: Session, poll_id: int) -> set[ParticipantNumber]:
+    """Return the participants whom a record lists, including those who cannot vote or have left."""
+    return set(
+        session.exec(select(col(AgreementAttendee.participant_number)).where(AgreementAttendee.poll_id == poll_id))
+    )
+
+
+def set_attendees(session: Session, group_id: int, poll_id: int, numbers: Iterable[ParticipantNumber]) -> None:
+    """Replace the list of those present."""
+    delete_rows(session, AgreementAttendee, col(AgreementAttendee.poll_id) == poll_id)
+    if rows := [{"poll_id": poll_id, "participant_number": number, "group_id": group_id} for number in sorted(numbers)]:
+        insert_rows(session, sa.insert(get_table(AgreementAttendee)), rows)
