@@ -55,6 +55,27 @@ async def test_slack_poll_becomes_a_decision(slack: SlackRig) -> None:
     assert "Publish the report?" in (await ben.run_command("decision list")).block_text
 
 
+async def test_slack_consensus_poll_passes_once_an_edit_resolves_its_objection(slack: SlackRig) -> None:
+    ana, ben = await create_slack_group(slack)
+    await ana.run_command('consensus "Meet on Tuesdays?"')
+    await slack.run_pending()
+
+    card = slack.get_message("unless somebody objects")
+    await ben.submit_modal(await ben.click_for_modal("Object", card), {"text": "Our council meets then."})
+    await slack.advance(days=1)
+    assert "Blocked" in card.block_text
+
+    form = await ana.click_for_modal("Edit proposal", slack.get_message("Our council meets then.", to=ana))
+    await ana.click_button("Publish", await ana.submit_modal(form, {"question": "Meet on Mondays?"}))
+    await slack.advance(days=1)
+    await ben.click_button("Mark as resolved", slack.get_message("Does this resolve", to=ben))
+    await slack.advance(days=2)
+    await slack.advance(days=4)
+
+    assert "Passed" in card.block_text
+    assert "Meet on Mondays?" in (await ben.run_command("decision list")).block_text
+
+
 async def test_slack_action_item_is_assigned_and_completed(slack: SlackRig) -> None:
     ana, ben = await create_slack_group(slack)
     await ana.run_command(f'action "Draft the summary" <@{ben.id}> friday')
@@ -133,6 +154,25 @@ async def test_discord_poll_becomes_a_decision(discord: Simulation) -> None:
 
     assert discord.has_message("Passed")
     assert "Publish the report?" in (await ben.run_command("decision list")).text
+
+
+async def test_discord_blocked_consensus_poll_is_put_to_a_vote(discord: Simulation) -> None:
+    ana, ben = await create_discord_group(discord)
+    await ana.run_command("consensus", question="Meet on Tuesdays?")
+
+    form = await ben.click("Object", discord.get_message("unless somebody objects"))
+    await ben.submit_modal(form, text="Our council meets then.")
+    await discord.advance(days=8)
+    assert "Meet on Tuesdays?" not in (await ben.run_command("decision list")).text
+
+    await ana.submit_modal(await ana.click("Put to a vote", discord.get_message("No consensus")))
+    card = discord.get_message("Passes with a majority")
+    await ana.click("Yes", card)
+    await ben.click("Abstain", card)
+    await discord.advance(days=9)
+
+    assert discord.has_message("Passed")
+    assert "Meet on Tuesdays?" in (await ben.run_command("decision list")).text
 
 
 async def test_discord_action_item_is_assigned_and_completed(discord: Simulation) -> None:

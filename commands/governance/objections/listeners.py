@@ -45,10 +45,10 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
     return confirmations.format_objection_posted(reason, raising.describe_response_request(ctx, poll, participant))
 
 
-def notify_former_objectors(ctx: Context, event: PollReworded) -> None:
-    """Tell those whose objection was resolved or withdrawn that the text has changed."""
+def notify_objectors_of_edit(ctx: Context, event: PollReworded) -> None:
+    """Tell the authors of objections that the text has changed, even if they have resolved or withdrawn them."""
     for objection in objections.list_for_poll(ctx.tx, event.poll.id):
-        if objection.state in (ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN):
+        if objection.state in (*UNRESOLVED_STATUSES, ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN):
             responding.notify_author(ctx, objection)
 
 

@@ -15,6 +15,7 @@ from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.selectors.objections import find_author_participant_number
 from commands.governance.objections.views import cards, discussion, public_comments
+from commands.polls.domain.consensus import CONSENSUS_METHODS
 from commands.polls.selectors import versions
 from storage import audit
 from storage.account import change_notices
@@ -94,6 +95,14 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         cards.render_objection_ended_notice_for_supporter,
         objections.list_settled_for_supporter(tx, person_id, ctx.inbox_limit),
     )
+
+
+def list_edited_proposal_inbox_items(ctx: Context) -> Iterable[InboxItem]:
+    """Ask the caller whether an edit resolves their objection to a consensus poll, which it blocks until they say."""
+    for objection in objections.list_open_on_edited_polls(ctx.tx, ctx.person_id, MAX_OBJECTIONS_READ):
+        is_own = objection.poll.method in CONSENSUS_METHODS and _is_author(ctx, objection)
+        if is_own and (amendment := versions.find_change_since_last_word(ctx.tx, objection)):
+            yield cards.render_edit_prompt(objection, amendment)
 
 
 def _is_author(ctx: Context, objection: Objection) -> bool:

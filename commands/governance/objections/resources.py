@@ -271,7 +271,7 @@ def _find_review(ctx: Context, row: Objection) -> schemas.ObjectorReview | None:
 
 def _list_actions(ctx: Context, row: Objection, buttons: Iterable[Button]) -> list[Action]:
     actions = [make_action(button, ctx.localize) for button in buttons]
-    if not row.is_comment and row.state in UNRESOLVED_STATUSES:
+    if not (row.is_comment or row.poll.rules.has_fallback_vote) and row.state in UNRESOLVED_STATUSES:
         actions += list_unavailable_actions(ctx, row, [OverruleObjection], actions)
     elif any(action.command == DeleteComment.path for action in actions):
         actions += list_unavailable_actions(ctx, row, [EditComment], actions)

@@ -103,10 +103,7 @@ HELP_TERMS = (
     ),
     HelpTerm(
         Text("Consensus"),
-        Text(
-            "A consensus poll asks whether anyone objects. Silence is not an objection, but it never counts"
-            " towards a quorum. Each call states its rule."
-        ),
+        Text("A consensus poll asks whether anyone objects. Its card says whether silence counts as agreement."),
         Text('/call "Adopt the draft" friday'),
     ),
     HelpTerm(

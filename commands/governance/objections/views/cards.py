@@ -328,6 +328,8 @@ def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Pa
     item = replace(item, lead=Text("Response to your objection"), note=response, detail=to_blocks([deadline]))
     if not changes:
         return item
+    if poll.rules.has_fallback_vote or poll.rules.silence_quorum:  # An edit after the response is news too.
+        item = replace(item, version=make_version(item.version, poll.version_number))
     read = make_read_and_answer_button(objection)
     if not versions.fits_in_notification(changes):
         return replace(item, buttons=(read,))
@@ -380,6 +382,19 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
             policies.URGENT_NOTICE, privacy=Privacy.CONFIDENTIAL if objection.is_anonymous else Privacy.PUBLIC
         ),
         version=f"edit {latest.seq}",
+    )
+
+
+def render_edit_prompt(objection: Objection, amendment: Amendment) -> InboxItem:
+    """Render the inbox item that asks an author whether an edit resolves an objection that has no response."""
+    notice = render_changed_text_notice(objection, amendment)
+    resolve, _ = make_resolve_or_maintain_buttons(objection)
+    return replace(
+        notice,
+        buttons=(resolve, *notice.buttons[1:]),
+        lead=_format_response_deadline(objection.poll),
+        news=Text("The text has been changed. Does this resolve your concern?"),
+        policy=replace(policies.OBJECTION, privacy=notice.policy.privacy),
     )
 
 

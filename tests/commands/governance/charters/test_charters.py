@@ -183,7 +183,7 @@ async def test_non_binding_poll_can_use_another_method(world: World) -> None:
     opened = await ana.send('/poll open "Where do we meet?" options:"Geneva | Nairobi"')
     assert "Quick poll by ana" in opened.get_post()
     opened = await ana.send('/poll open "Adopt the agreement?"')
-    assert "and no one objects." in opened.get_post()
+    assert "and no objection." in opened.get_post()
 
 
 async def test_polls_cannot_be_binding_if_a_facilitator_determines_consensus(world: World) -> None:
@@ -398,7 +398,7 @@ async def test_charter_with_only_non_binding_polls_is_changed_by_consent(world: 
     await adopt_charter(ana, "ietf-rough-consensus")
     await activate_group(world)
     proposed = await ana.send("/charter propose roberts-majority")
-    assert "and no one objects." in proposed.get_post()
+    assert "and no objection." in proposed.get_post()
     assert "If this poll passes, the decision takes effect immediately." in proposed.get_post()
     assert "Tue 15 Dec" in proposed.get_post()
     for actor in (ana, ben):  # Half of the group.

@@ -1,0 +1,235 @@
+"""Consensus polls: whose silence agrees, what an edit does to it, and what can follow an objection."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
+from tests.support.snapshot import cached_setup
+
+pytestmark = pytest.mark.small
+
+OPEN = '/consensus "Meet monthly?"'
+EDIT = '/poll edit P-1 text:"Calls last all day." confirmed:yes'
+MUTE = "/settings messages:off"
+OTHERS = {"ben": GOVERNMENT, "cleo": PRIVATE, "dan": CIVIL, "eve": CIVIL}
+
+
+@cached_setup
+async def create_five(world: World, charter: str = "") -> list[Actor]:
+    """Create a group of five, in which ana coordinates, ben facilitates and nobody counts as new."""
+    (ana,) = await create_group(world, members={"ana": GOVERNMENT}, charter=charter)
+    await ana.send("/member import " + " | ".join(f"@{name}, {group}" for name, group in OTHERS.items()))
+    await ana.send("/member role @ben facilitator")
+    return world.get_actors("ana", *OTHERS)
+
+
+async def read(actor: Actor, line: str = "/poll show P-1") -> str:
+    return " ".join((await actor.send(line)).text.split())
+
+
+async def read_result(actor: Actor) -> str:
+    await actor.world.advance(days=8)
+    return await read(actor)
+
+
+async def is_decided(actor: Actor) -> bool:
+    return "D-1" in await read(actor, "/decision list")
+
+
+@pytest.mark.postgres
+async def test_silence_agrees_but_is_no_vote(world: World) -> None:
+    ana, ben, *_ = await create_five(world)
+    await ana.send(OPEN)
+    await ben.click("Agree")
+
+    result = await read_result(ana)
+
+    assert "Passed without objection. 1 agreed; 4 were notified and silent." in result
+    assert "Nobody in private sector and civil society responded." in result
+    assert await is_decided(ana)
+
+
+@pytest.mark.parametrize(("muted", "has_response", "is_passed"), [(2, False, True), (3, False, False), (4, True, True)])
+async def test_half_must_be_reached_unless_a_quorum_responds(
+    world: World, muted: int, has_response: bool, is_passed: bool
+) -> None:
+    ana, *others = await create_five(world)
+    for member in others[:muted]:
+        await member.send(MUTE)
+    await ana.send(OPEN)
+    if has_response:
+        await others[0].click("Agree")
+
+    is_unreached = "No decision. Only 2 of 5 members were reached." in await read_result(ana)
+
+    assert (await is_decided(ana), is_unreached) == (is_passed, not is_passed)
+
+
+async def test_silence_of_removed_members_does_not_count(world: World) -> None:
+    ana, *_ = await create_five(world)
+    await ana.send(OPEN)
+    await world.advance(days=2)
+    for name in ("cleo", "dan", "eve"):
+        await ana.send(f'/member remove @{name} reason:"Inactive" confirmed:yes')
+
+    assert "No decision. Only 2 of" in await read_result(ana)
+
+
+async def test_absences_do_not_let_silence_count_early(world: World) -> None:
+    ana, *others = await create_five(world)
+    await ana.send(OPEN)
+    await ana.click("Agree")
+    await world.advance(days=1, hours=1)
+    for member in others:
+        await member.send("/away until:2026-12-20")
+
+    assert "only at the deadline" in (await ana.send("/poll close P-1", expect="refusal")).text
+
+
+@pytest.mark.parametrize(("responder", "is_passed"), [("cleo", False), ("dan", True)])
+async def test_members_poll_needs_a_seconder(world: World, responder: str, is_passed: bool) -> None:
+    ana, _, cleo, *_ = await create_five(world)
+    await cleo.send(OPEN)
+    await world.get_actor(responder).click("Agree")
+    await world.advance(days=8)
+
+    assert await is_decided(ana) == is_passed
+
+
+@pytest.mark.parametrize(("closes", "is_muted", "is_passed"), [(7, False, True), (2, False, False), (7, True, False)])
+async def test_group_of_two_needs_time_and_notice(world: World, closes: int, is_muted: bool, is_passed: bool) -> None:
+    ana, ben = await create_group(world, members={"ana": "", "ben": ""}, stakeholders="none")
+    if is_muted:
+        await ben.send(MUTE)
+    await ana.send(f'{OPEN} "in {closes} days"')
+    await world.advance(days=8)
+
+    assert await is_decided(ana) == is_passed
+
+
+async def test_extension_that_makes_silence_count_starts_the_period_afresh(world: World) -> None:
+    ana, ben, *_ = await create_five(world)
+    assert "It needs 3 responses" in await read(ana, f'{OPEN} "in 2 days"')
+    await world.advance(days=1, hours=1)
+    await ben.send(MUTE)
+
+    await ana.click("Extend to Fri 4 Dec")
+
+    await world.advance(days=3)
+    assert not await is_decided(ana)
+    assert "4 were notified and silent" in await read_result(ana)
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("day", [1, 6])
+async def test_edit_needs_a_new_notice_and_three_working_days(world: World, day: int) -> None:
+    ana, ben, *_ = await create_five(world)
+    await ana.send(OPEN)
+    await world.advance(days=day, hours=1)
+    await ben.send(MUTE)
+
+    await ana.send(EDIT)
+
+    assert any("It was changed on" in post for post in (await world.advance(days=2)).posts)
+    assert not await is_decided(ana)
+    assert "4 were notified and silent. 1 member was not reached" in await read_result(ana)
+
+
+async def test_spelling_correction_keeps_the_silence(world: World) -> None:
+    ana, ben, *_ = await create_five(world)
+    await ana.send('/consensus "Meet monthyl?"')
+    await world.advance(days=2)
+    await ben.send(MUTE)
+
+    await ana.send('/poll edit P-1 question:"Meet monthly?" spelling:yes')
+
+    assert "5 were notified and silent" in await read_result(ana)
+
+
+@pytest.mark.parametrize("has_response", [False, True])
+async def test_objector_is_asked_whether_an_edit_resolves_it(world: World, has_response: bool) -> None:
+    ana, _, cleo, *_ = await create_five(world)
+    await ana.send(OPEN)
+    await cleo.send('/object P-1 "Too short"')
+    if has_response:
+        await ana.send('/objection respond O-1 "True" changes')
+    await world.advance(hours=1)
+
+    await ana.send(EDIT)
+
+    assert any("The text has been changed" in post for post in (await world.advance(hours=1)).posts)
+    await cleo.click("Mark as resolved")
+    assert "Passed." in await read_result(ana)
+
+
+async def test_each_item_has_its_own_silence_and_objections(world: World) -> None:
+    ana, ben, cleo, *_ = await create_five(world)
+    await ana.send('/consensus "Adopt the plan?" items:"1. Budget\n2. Venue\n3. Survey"')
+    await ben.send("/vote P-1.1 agree")
+    await cleo.send('/object P-1.3 "Too long"')
+    await ana.send('/poll edit P-1.2 question:"New venue" confirmed:yes')
+
+    assert "No consensus: item 3" in await read_result(ana)
+    assert "5 were notified and silent" in await read(ana, "/poll show P-1.2")
+    assert "D-1.3" not in await read(ana, "/poll show P-1.3")
+    await ana.send('/poll "Survey?" like:P-1.3 method:vote')
+
+
+@pytest.mark.parametrize("charter", ["", "balanced confirmed:yes", "roberts-majority"])
+async def test_blocked_poll_rejects_nothing_where_a_vote_can_follow(world: World, charter: str) -> None:
+    ana, ben, cleo, *_ = await create_five(world, charter)
+    await ana.send(OPEN)
+    await cleo.send('/object P-1 "Too often"')
+
+    assert "Put to a vote" in (await ben.send('/objection overrule O-1 "No"', expect="refusal")).text
+    await world.advance(days=4)
+    assert "No consensus. cleo objected." in await read_result(ana)
+    assert not await is_decided(ana)
+
+
+async def test_only_a_managers_binding_vote_replaces_the_poll(world: World) -> None:
+    ana, ben, cleo, *_ = await create_five(world)
+    await ana.send(OPEN)
+    vote = '/poll "Meet monthly?" like:P-1 method:vote'
+    await cleo.send(vote, expect="refusal")
+    await ana.send(f"{vote} binding:no", expect="refusal")
+
+    await ana.send(vote)
+
+    assert "Put to a vote in P-2." in await read(ana)
+    await cleo.send('/object P-2 "Too often"')
+    await ben.send('/objection overrule O-1 "No"', expect="refusal")
+
+
+@pytest.mark.parametrize(("charter", "reason"), [("", "only a vote"), ("consent", "do not outnumber")])
+async def test_rough_consensus_is_no_way_around_an_objection(world: World, charter: str, reason: str) -> None:
+    ana, ben, cleo, *_ = await create_five(world, charter)
+    await ana.send('/poll "Meet monthly?" method:rough-consensus')
+    await cleo.send('/object P-1 "Too often"')
+    await ana.send('/objection respond O-1 "No" unchanged')
+    await world.advance(days=8)
+
+    refusal = await ben.send('/decision determine P-1 "rough consensus" "Addressed"', expect="refusal")
+
+    assert reason in refusal.text
+
+
+@pytest.mark.parametrize(("agreeing", "outcome"), [(2, "Rejected"), (3, "Passed")])
+async def test_overruling_needs_more_agreement_than_objectors(world: World, agreeing: int, outcome: str) -> None:
+    ana, ben, cleo, dan, eve = await create_five(world, "consent")
+    await ana.send(OPEN)
+    await cleo.send('/object P-1 "Too often"')
+    await dan.send("/objection support O-1 confirmed:yes")
+    await ben.send('/objection overrule O-1 "No"')
+    for member in (ana, ben, eve)[:agreeing]:
+        await member.send("/vote P-1 agree")
+
+    assert outcome in await read_result(ana)
+
+
+async def test_compulsory_secret_ballots_make_consensus_non_binding(world: World) -> None:
+    ana, *_ = await create_five(world, 'majority overrides:"visibility=secret"')
+
+    assert "non-binding" in await read(ana, OPEN)
