@@ -30,7 +30,7 @@ class InviteeTopic(StrEnum):
     GROUP_NEWS = "group_news"
     """A draft, time poll or meeting. It joins any email, but causes only the first without a binding poll."""
     RESULT = "result"
-    """A binding result. It joins any email, and causes none."""
+    """A proposal's result. It joins any email, and causes none."""
 
 
 @frozen

@@ -7,7 +7,6 @@ from enum import StrEnum
 from functools import cached_property
 from typing import Final
 
-from bot.domain.polls.thresholds import ThresholdBase
 from bot.frozen import frozen
 
 YES: Final = "yes"
@@ -85,13 +84,6 @@ class VotingMethod(StrEnum):
     def supports_threshold(self) -> bool:
         """Whether an overall or per-group threshold can be set."""
         return self in _METHODS_WITH_THRESHOLD
-
-    @property
-    def default_threshold_base(self) -> ThresholdBase:
-        """The base of a threshold that was entered without one."""
-        if self is VotingMethod.HOUSES:
-            return ThresholdBase.ELIGIBLE_VOTERS
-        return ThresholdBase.ALL_BALLOTS if self.has_custom_options else ThresholdBase.FOR_AND_AGAINST
 
 
 OPEN_CALL_METHODS: Final = frozenset({VotingMethod.COMMENTS, VotingMethod.SIGNATURES, VotingMethod.NOMINATIONS})

@@ -105,7 +105,7 @@ def is_reserved_label(options: Sequence[str], label: str) -> bool:
     That is true of an option's number, an abstention, and the signs that withdraw and keep a vote.
     """
     is_sign = normalize_without_emoji_or_punctuation(label) in ("-", "=")
-    return is_sign or _is_abstention(label) or bool(_match_options(options, label))
+    return is_sign or means_abstention(label) or bool(_match_options(options, label))
 
 
 def _is_read_as(pattern: re.Pattern[str], label: str) -> bool:
@@ -147,7 +147,7 @@ def _match_options(options: Sequence[str], text: str) -> set[str]:
     if _OPTION_KEY.fullmatch(normalized):
         return {format_option_key(parse_option_key(normalized))} & set(valid_choices)
     matches = set(list_matching_option_keys(options, text))
-    if not matches and matches_fixed_choice(text, ABSTAIN):
+    if not matches and means_abstention(text):
         return {ABSTAIN} & set(valid_choices) or _filter_options(options, _is_abstention)
     if re.fullmatch(_DIGITS, normalized) and (not matches or normalize_label(text).isdecimal()):
         matches |= _filter_options(options, lambda label: normalized in re.split(r"\W+", normalize_label(label)))
@@ -162,7 +162,13 @@ def matches_fixed_choice(text: str, choice: str) -> bool:
     )
 
 
+def means_abstention(text: str) -> bool:
+    """Return whether a new option or a typed vote is a way of saying "abstain"."""
+    return _is_abstention(text) or bool(_ABSTENTION.fullmatch(normalize_without_emoji_or_punctuation(text)))
+
+
 def _is_abstention(label: str) -> bool:
+    """Return whether a stored option replaces the abstention. Further words would change the ballots of open polls."""
     return matches_fixed_choice(label, ABSTAIN) or normalize_without_emoji_or_punctuation(label) in (
         "abstention",
         "no opinion",
@@ -264,6 +270,7 @@ _CHARACTER_VARIANTS: Final = str.maketrans(
 """Also removes the marks that turn a digit into a keycap, so that 1️⃣ becomes 1."""
 _PUNCTUATION: Final = " @\"'*_~`“”„«»()[]{}<>.,;:!=—"
 _OPTION_KEY: Final = re.compile(r"#[0-9]{1,4}")
+_ABSTENTION: Final = re.compile(r"(?:i |we )?abstain(?:s|ed|ing)?|abstentions")
 _AND: Final = r"\s(?:{and}|&)\s"
 _DIGITS: Final = r"[0-9]{1,4}"
 _STEP: Final = re.compile(r"(?:#|step[- ])?[0-9]{1,4}")

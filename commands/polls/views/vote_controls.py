@@ -15,8 +15,9 @@ from bot.blocks import (
     to_blocks,
 )
 from bot.domain.polls.choices import list_option_keys
-from bot.domain.polls.methods import OBJECT, VotingMethod
+from bot.domain.polls.methods import ABSTAIN, OBJECT, VotingMethod
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import LazyText, Text
 from bot.i18n.input_words import matches_any_translation
 from bot.rendering.truncation import truncate_text
@@ -71,16 +72,17 @@ def render_vote_controls(poll: Poll) -> ButtonRow | Select:
     """Render a button for each choice, a select menu, or the buttons that open a ballot form."""
     if poll.item_count:
         return ButtonRow(items.make_item_vote_buttons(poll))
-    if poll.method in BALLOT_FORM_PROMPTS:
-        return ButtonRow([labels.make_vote_button(poll, get_ballot_form_title(poll))])
-    if poll.method.has_custom_options:
+    choices = list_choices(poll.rules, poll.options)
+    if poll.method.has_custom_options and not poll.is_proposal:
         choices = list_option_keys(poll.options)
+    if poll.method in BALLOT_FORM_PROMPTS:
+        abstain = _make_choice_button(poll, ABSTAIN) if ABSTAIN in choices else None
+        return ButtonRow([labels.make_vote_button(poll, get_ballot_form_title(poll)), abstain])
+    if poll.method.has_custom_options:
         if not can_use_buttons(poll):
-            return _make_choice_select(poll, Text("Choose one option"), choices)
-    else:
-        choices = list_choices(poll.rules)
-        if len(choices) > MAX_OPTION_BUTTONS:
-            return _make_choice_select(poll, Text("Choose your position"), choices)
+            return _make_choice_select(poll, Text("Choose one option"), choices[:MAX_MENU_OPTIONS])
+    elif len(choices) > MAX_OPTION_BUTTONS:
+        return _make_choice_select(poll, Text("Choose your position"), choices)
     return ButtonRow(_make_choice_button(poll, choice) for choice in choices)
 
 
@@ -117,6 +119,12 @@ def get_ballot_form_title(poll: Poll) -> LazyText:
     if poll.rules.budget:
         return Text("Place dots")
     return BALLOT_FORM_PROMPTS[poll.method][1] if poll.method in BALLOT_FORM_PROMPTS else Text("Vote")
+
+
+def make_abstain_button_beside(poll: Poll, menu: Select) -> Button | None:
+    """Build a proposal's **Abstain** button, if its options have left no room for that in the menu."""
+    is_left_out = poll.is_proposal and ABSTAIN in list_choices(poll.rules, poll.options)[len(menu.options) :]
+    return _make_choice_button(poll, ABSTAIN) if is_left_out else None
 
 
 def make_add_option_button(poll: Poll) -> Button | None:
