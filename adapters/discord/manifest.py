@@ -69,16 +69,16 @@ PREVIEW_PARAM: Final = Param(
 """The only option that no command declares. The adapter handles it (see `previews.py`)."""
 _ROWS: Final = (
     _Row("poll open", has_preview=True),
+    _Row("consensus", path="call", has_preview=True),
+    _Row("agreed", path="decision record"),
     _Row("poll list"),
     _Row("poll show"),
     _Row("poll extend"),
     _Row("poll close"),
     _Row("poll cancel"),
     _Row("vote", path="poll vote"),
-    _Row("call", has_preview=True),
     _Row("object", path="objection raise"),
     _Row("decision list"),
-    _Row("decision show"),
     _Row("action add"),
     _Row("action list"),
     _Row("action show"),

@@ -138,14 +138,7 @@ def _list_shown_fields(form: Form, *, is_expanded: bool) -> list[FormField]:
     fields = [field for field in form.fields if not field.is_advanced]
     if is_expanded:
         fields += [field for field in form.fields if field.is_advanced]
-    else:
-        fields = [*map(_hide_advanced_choices, fields)]
     return [*map(convert_choices_to_menu, fields)] if form.is_full else fields
-
-
-def _hide_advanced_choices(field: FormField) -> FormField:
-    choices = tuple(choice for choice in field.choices if not choice.is_advanced or choice.value == field.value)
-    return replace(field, choices=choices)
 
 
 def _render_form_footer(form: Form, *, can_expand: bool) -> Iterator[Json]:

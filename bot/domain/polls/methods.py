@@ -39,6 +39,8 @@ class VotingMethod(StrEnum):
     """Plurality: each voter selects one option. A tie has no winner."""
     APPROVAL = "approval"
     """Each voter approves any number of options, and the most approved wins. A tie has no winner."""
+    CONSENSUS = "consensus"
+    """Only an input. It stands for the method by which the group's rules find consensus."""
     CONSENT = "consent"
     """Agree, stand aside or object. One open objection blocks the proposal (Sociocracy 3.0)."""
     GRADIENTS = "gradients"
@@ -86,6 +88,8 @@ class VotingMethod(StrEnum):
         return self in _METHODS_WITH_THRESHOLD
 
 
+INPUT_ONLY_METHODS: Final = frozenset({VotingMethod.CONSENSUS, VotingMethod.DOTS})
+"""The methods that stand for another, so that no poll or charter has them."""
 OPEN_CALL_METHODS: Final = frozenset({VotingMethod.COMMENTS, VotingMethod.SIGNATURES, VotingMethod.NOMINATIONS})
 """The methods of polls that are addressed to everyone, and so have no voter roll and no ballots."""
 
@@ -134,6 +138,7 @@ _METHODS_WITH_THRESHOLD: Final = frozenset(
         VotingMethod.VOTE,
         VotingMethod.CHOICE,
         VotingMethod.APPROVAL,
+        VotingMethod.CONSENSUS,
         VotingMethod.CONSENT,
         VotingMethod.GRADIENTS,
         VotingMethod.FIST_TO_FIVE,
@@ -155,6 +160,7 @@ _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
     VotingMethod.VOTE: MethodTraits(fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), choices_against=(NO,)),
     VotingMethod.CHOICE: MethodTraits(BallotType.SINGLE_OPTION),
     VotingMethod.APPROVAL: MethodTraits(BallotType.MULTIPLE_OPTIONS),
+    VotingMethod.CONSENSUS: _CALL_TRAITS,
     VotingMethod.CONSENT: _CONSENT_TRAITS,
     VotingMethod.GRADIENTS: MethodTraits(
         fixed_choices=AGREEMENT_GRADIENT_STEPS,

@@ -60,6 +60,7 @@ def get_overview(ctx: Context, command: commands.ShowGroup) -> schemas.GroupOver
                 command=path,
                 label=ctx.localize(item.title),
                 description=ctx.localize(item.description),
+                section=ctx.localize(item.section) if item.section else None,
                 arguments=dict(item.values),
             )
             for path, item in list_allowed_create_menu_items(ctx)

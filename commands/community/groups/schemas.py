@@ -37,6 +37,8 @@ class NewMenuEntry(Action):
     """Something that the viewer may create."""
 
     description: str
+    section: str | None
+    """The heading under which it is listed, if any."""
 
 
 class SetupTask(Schema):

@@ -19,6 +19,7 @@ from bot.domain.polls.methods import (
     CAN_LIVE_WITH,
     FIST_TO_FIVE_STEPS,
     NO,
+    OBJECT,
     YES,
     BallotType,
     VotingMethod,
@@ -131,6 +132,9 @@ def _parse_fixed_choice(method: VotingMethod, text: str, labels: Sequence[str]) 
             text, choice
         ):
             return choice
+    is_agreement = normalize_without_emoji_or_punctuation(text) == "+1" or matches_fixed_choice(text, YES)
+    if is_agreement and OBJECT in choices:
+        return method.traits.choices_in_favor[0]
     raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, choices)
 
 

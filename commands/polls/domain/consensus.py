@@ -47,12 +47,21 @@ def add_fallback_vote(poll: Poll, policy: PollPolicy) -> PollRules:
     return replace(poll.rules, has_fallback_vote=seeks_consensus and has_binding_vote(policy))
 
 
+def _has_replaceable_quorum(policy: PollPolicy) -> bool:
+    return policy.decision_quorum == DEFAULT_QUORUM and not policy.last_call
+
+
+def needs_responses(rules: PollRules, policy: PollPolicy) -> bool:
+    """Return whether silence cannot carry a new poll with these rules of a policy, however long it is open."""
+    return not (rules.can_pass_in_silence and (policy.decision_quorum is None or _has_replaceable_quorum(policy)))
+
+
 def can_silence_replace_quorum(poll: Poll, policy: PollPolicy) -> bool:
     """Return whether silence can replace a poll's decision quorum, once the poll is long enough.
 
     It replaces only Convenor's default, and never speaks for a stakeholder group. An open poll keeps its rules.
     """
-    is_allowed = policy.decision_quorum == DEFAULT_QUORUM and not (policy.last_call or poll.purpose)
+    is_allowed = _has_replaceable_quorum(policy) and not poll.purpose
     is_promised = bool(poll.rules.silence_quorum) or not poll.has_opened
     return is_allowed and is_promised and replace(poll.rules, decision_quorum=0).can_pass_in_silence
 

@@ -26,7 +26,7 @@ def make_menu_data(**overrides: Any) -> dict[str, Any]:
     return {"id": "1", "name": "Create action item", "type": 3, "target_id": "1", **overrides}
 
 
-def make_command_data(*options: Any, name: str = "call", command_type: Any = 1) -> dict[str, Any]:
+def make_command_data(*options: Any, name: str = "consensus", command_type: Any = 1) -> dict[str, Any]:
     return {"id": "1", "name": name, "type": command_type, "options": list(options)}
 
 

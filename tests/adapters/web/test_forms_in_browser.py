@@ -47,7 +47,7 @@ async def test_options_survive_another_method_and_an_error(
         for option in ("Paris, France", "Lima", "lima"):
             await page.keyboard.insert_text(option)
             await page.keyboard.press("Tab")
-        await journey.choose("Proposal")
+        await journey.choose("Vote")
         await refresh_form(journey)
         await expect(page.get_by_role("textbox", name="Options: 1")).to_be_hidden()
         await journey.choose("Quick poll")

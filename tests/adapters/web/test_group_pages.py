@@ -194,7 +194,7 @@ async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Sit
     luz = site.make_client()
     await luz.click("Agree", await luz.get(email_group.invitations["luz"]))
     site.mail_server.rejected_addresses.add("femi@example.org")
-    await email_group.create_entity("Proposal", "Post poll", question="Meet in March?")
+    await email_group.create_entity("Vote", "Post poll", question="Meet in March?")
     await site.world.advance(hours=25)
     unreached = f"{GROUP_PATH}/members?notifications=not_reached"
 
@@ -204,7 +204,7 @@ async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Sit
     assert "Kofi" not in page.visible_text
     for form in ("poll.open?question=Tea", "action.add", "reminder.add"):
         assert "Femi Ade cannot be reached." in (await hana.get(f"{GROUP_PATH}/ask/{form}")).visible_text
-    posted = await email_group.create_entity("Proposal", "Post poll", question="Meet in April?")
+    posted = await email_group.create_entity("Vote", "Post poll", question="Meet in April?")
     assert "not reached" in posted.visible_text
 
     assert "Unreachable" not in (await luz.get(f"{GROUP_PATH}/members")).text

@@ -85,7 +85,7 @@ async def test_common_tasks_take_at_most_three_clicks(site: Site, email_group: E
             ("Meeting", {"Date and time": "2027-01-12T15:00"}, "Schedule meeting", "Tue 12 Jan 2027, 15:00"),
             ("Public comment", {"Question": "Which harbours?"}, "Open for comments", "Anyone can comment"),
             (
-                "Proposal",
+                "Vote",
                 {"Question": "Buy buoys?", "Background": "They cost 900."},
                 "Post poll",
                 "0 of 6 voted",

@@ -33,17 +33,16 @@ def list_unavailable_choices(form: Form) -> list[str]:
 
 async def test_fields_follow_the_method(world: World) -> None:
     ana, *_ = await create_group(world)
-    assert list_visible_fields(await refresh_with_values(ana)) == ["method", "question", "text", "closes", "votes"]
+    assert list_visible_fields(await refresh_with_values(ana)) == ["question", "method", "text", "closes", "votes"]
     assert "threshold" in list_visible_fields(await refresh_with_values(ana, passes="other"))
     assert list_visible_fields(await refresh_with_values(ana, method="consent")) == [
-        "method",
         "question",
+        "method",
         "text",
         "closes",
-        "votes",
     ]
     ranked = await refresh_with_values(ana, method="ranked")
-    assert list_visible_fields(ranked) == ["method", "question", "options", "closes", "votes"]
+    assert list_visible_fields(ranked) == ["question", "method", "options", "closes", "votes"]
     assert ranked.find_field("seats")
     assert not ranked.find_field("budget")
 
@@ -63,6 +62,8 @@ async def test_every_method_has_a_preview_before_anything_is_entered(world: Worl
     [
         {"method": "vote", "passes": "each-group", "options": "Left over | From before", "seats": "x"},
         {"method": "choice", "options": "Rome | Lima", "passes": "two-thirds", "votes": "never"},
+        {"method": "choice", "ballot": "approval", "options": "Rome | Lima | Oslo", "max": "2", "seats": "2"},
+        {"method": "consensus", "ballot": "ranked"},
         {"method": "dots", "options": "Rome | Lima", "budget": "3"},
     ],
 )
@@ -113,3 +114,23 @@ async def test_defaults_satisfy_the_decision_rules(world: World, preset: str) ->
     form = await refresh_with_values(ana, question="Go ahead?")
     values = fields_to_arguments({field.name: field.value for field in form.fields})
     await ana.submit_request(make_submission(ana, **values))
+
+
+@pytest.mark.parametrize(
+    ("preset", "selected", "others"),
+    [
+        ("", "Vote", []),
+        ("consent", "Consensus", []),
+        ("ietf-rough-consensus", "Consensus", ["hum"]),
+        ("debian-resolution", "Vote", []),
+    ],
+)
+async def test_usual_type_is_selected_and_only_published_methods_follow(
+    world: World, preset: str, selected: str, others: list[str]
+) -> None:
+    ana, *_ = await create_group(world, charter=preset)
+    field = (await refresh_with_values(ana)).find_field("method")
+    assert field
+    vote, consensus, _, _, *rest = (choice.value for choice in field.choices)
+    assert field.value == {"Vote": vote, "Consensus": consensus}[selected]
+    assert rest == others

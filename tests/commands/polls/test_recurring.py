@@ -113,7 +113,7 @@ async def test_check_in_is_not_in_minutes_and_has_no_tiebreak(world: World) -> N
     await ana.send('/minutes add "We met"')
     await world.advance(hours=2)
     assert "Which tea?" not in (await ana.send("/meeting show M-1")).text
-    assert "did not end in a tie" in (await ana.send('/poll tiebreak P-1 "lottery"', expect="refusal")).text
+    assert "are tied" in (await ana.send('/poll tiebreak P-1 "lottery"', expect="refusal")).text
 
 
 async def test_check_in_stops_after_three_rounds_without_votes(world: World) -> None:

@@ -204,7 +204,7 @@ async def test_draw_needs_a_facilitator_and_a_closed_tied_poll(world: World) -> 
 async def test_tie_below_the_threshold_is_not_drawn(world: World) -> None:
     people = await close_tied_poll(world, f"{CHOICE} threshold:2/3")
     assert "draw" not in (await people["ben"].send("/poll show P-1")).text
-    assert "did not end in a tie" in (await people["ben"].send(ANNOUNCE, expect="refusal")).text
+    assert "are tied" in (await people["ben"].send(ANNOUNCE, expect="refusal")).text
 
 
 async def close_tied_secret_poll(world: World) -> list[Actor]:

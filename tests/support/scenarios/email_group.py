@@ -103,8 +103,8 @@ async def add_group_activity(group: EmailGroup) -> None:
     )
     await group.create_entity("Public comment", "Open for comments", question="Which old tide gauges should stay?")
     await group.create_entity(
-        "Proposal", "Post poll", question=REPORT, text="Thirty-one gauges are old.", items=REPORT_ITEMS
+        "Vote", "Post poll", question=REPORT, text="Thirty-one gauges are old.", items=REPORT_ITEMS
     )
-    await group.create_entity("Proposal", "Post poll", question="Meet in Mombasa in March?")
+    await group.create_entity("Vote", "Post poll", question="Meet in Mombasa in March?")
     await group.create_entity("Meeting", "Schedule meeting", when="tomorrow 14:00")
     site.mail_server.take_emails()

@@ -13,11 +13,12 @@ from bot.framework.buttons import make_cancel_button, make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.drafts import find_last_change
 from bot.framework.inbox import InboxItem, Rank
-from bot.framework.permissions import list_allowed_actions, list_create_buttons
+from bot.framework.permissions import list_allowed_actions, list_allowed_create_menu_items
 from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
 from bot.framework.undo import execute_undo
 from bot.i18n import Text
+from commands.common import new_menu
 from commands.common.context import Context
 from commands.community.account.commands import ShowInbox, ShowNewMenu, UndoLastAction
 from commands.community.account.views import inbox
@@ -89,11 +90,12 @@ def show_new_menu(ctx: Context, command: ShowNewMenu) -> Reply:
     Raises:
         CommandError: The caller may create nothing, as in a closed group.
     """
-    buttons = list_create_buttons(ctx)
-    if not buttons:
+    entries = list_allowed_create_menu_items(ctx)
+    if not entries:
         raise CommandError(Text("You cannot create anything in {group}.", group=ctx.group.name))
     question = Text("What would you like to create in {group}?", group=ctx.group.name)
-    return Reply((Paragraph(question), make_command_menu(Text("Choose"), buttons)))
+    menu = make_command_menu(Text("Choose"), new_menu.make_buttons(ctx.group, entries))
+    return Reply.from_parts(question, new_menu.format_sections(entries), menu)
 
 
 @router.command()

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from functools import partial
 from typing import TypeVar
 
-from bot.blocks import Block, Button, ButtonRow, Divider, FieldList, Footnote, Heading, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Divider, FieldList, Footnote, Heading, Paragraph, Part
 from bot.contracts.interactions import Reply
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
@@ -28,15 +28,17 @@ ROWS_SHOWN_WHEN_SHORTENED = 3
 def render_help_overview(rows: Sequence[HelpRow]) -> Reply:
     """Render an example and a button for each core feature."""
     return Reply.from_parts(
-        (
-            (join_lines(Bold(row.title), Code(row.example)), ButtonRow((row.button,), is_beside_text=True))
-            for row in rows
-        ),
-        Divider(),
+        map(_render_row, rows),
         ButtonRow(
             (button_for(Text("My inbox"), ShowInbox), button_for(Text("All commands"), partial(ShowHelp, topic="all")))
         ),
     )
+
+
+def _render_row(row: HelpRow) -> Part:
+    ways = ((row.title, row.example), *row.other_ways)
+    text = join_lines(*(line for title, example in ways for line in (Bold(title), Code(example))))
+    return [text, ButtonRow((row.button,), is_beside_text=not row.other_ways), Divider() if row.other_ways else None]
 
 
 def render_all_commands(

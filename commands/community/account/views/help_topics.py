@@ -10,6 +10,7 @@ from bot.i18n import Text
 from bot.i18n.catalog import translate_text
 from bot.i18n.input_words import matches_any_translation, to_english_keywords
 from commands.action_items.commands import AddActionItem, ListActionItems
+from commands.community.account.commands import ShowNewMenu
 from commands.digests.commands import ShowDigest
 from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.viewing import ListPolls
@@ -25,15 +26,21 @@ class HelpRow:
     example: Text | str
     command: type[Command]
     button: Button
+    other_ways: tuple[tuple[Text, Text], ...] = ()
+    """Further titles and examples, which need the same permission and share the button."""
 
 
 OVERVIEW_ROWS = (
     (
         HelpRow(
-            Text("Ask the group"),
-            Text('/poll "Publish the report?" friday'),
+            Text("Hold a vote"),
+            Text('/poll "Publish it?" friday'),
             OpenPoll,
-            button_for(Text("New poll"), OpenPoll, open_form=True),
+            button_for(Text("New…"), ShowNewMenu),
+            other_ways=(
+                (Text("Find consensus"), Text('/consensus "Meet monthly?"')),
+                (Text("Record a decision"), Text('/agreed "Rent the hall"')),
+            ),
         ),
         HelpRow(Text("Follow the polls"), "/poll list", ListPolls, button_for(Text("Polls"), ListPolls)),
     ),

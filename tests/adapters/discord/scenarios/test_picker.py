@@ -76,7 +76,7 @@ async def test_verbs_and_entries_that_create_always_open_a_form(ana: Member) -> 
     for path in ("action add", "meeting schedule", "liaison send"):
         assert (await ana.run_line(path)).fields
     menu = await ana.run_command("new")
-    assert {"Quick poll", "Proposal", "Find a time", "Action item", "Reminder", "Meeting"} <= {*list_entries(menu)}
+    assert {"Quick poll", "Vote", "Find a time", "Action item", "Reminder", "Meeting"} <= {*list_entries(menu)}
     for label in list_entries(menu):
         assert (await ana.select_options(label, on=menu.data)).fields
 

@@ -19,7 +19,7 @@ from bot.domain.polls.houses import (
     list_failing_houses,
     parse_house_thresholds,
 )
-from bot.domain.polls.methods import ABSTAIN, OPEN_CALL_METHODS, BallotType, VotingMethod
+from bot.domain.polls.methods import ABSTAIN, INPUT_ONLY_METHODS, OPEN_CALL_METHODS, BallotType, VotingMethod
 from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod
 from bot.domain.polls.results import BallotCount, PollResult, ResultRow
 from bot.domain.polls.thresholds import Threshold, ThresholdBase
@@ -39,7 +39,7 @@ CITIES = ("Geneva", "Nairobi", "Montevideo")
 OTHER_METHODS = tuple(
     method
     for method in VotingMethod
-    if method not in (*BASIC_METHODS, VotingMethod.DOTS) and method not in OPEN_CALL_METHODS
+    if method not in (*BASIC_METHODS, *INPUT_ONLY_METHODS) and method not in OPEN_CALL_METHODS
 )
 GROUPS = make_roll(government=6, civil=4, private=5)
 
@@ -203,7 +203,7 @@ def test_result_and_rules_round_trip_through_json(
     assert PollRules.from_json(rules.to_json()) == rules
 
 
-@pytest.mark.parametrize("method", [method for method in VotingMethod if method is not VotingMethod.DOTS])
+@pytest.mark.parametrize("method", [method for method in VotingMethod if method not in INPUT_ONLY_METHODS])
 def test_abstention_can_be_disallowed(method: VotingMethod) -> None:
     rules, options = PollRules(method, forbids_abstention=True), make_options(method)
     assert ABSTAIN not in list_choices(rules, options)
