@@ -31,8 +31,11 @@ make_stamp() {
     echo "$interpreter $(pwd -P) $(cksum "$1")"
 }
 
-# An environment for development can also run Convenor.
-if [ $# = 0 ] && grep -qsxF -e "$(make_stamp "$lock")" -e "$(make_stamp requirements-dev.txt)" "$venv/ready"; then
+is_up_to_date() {
+    [ $# = 0 ] && grep -qsxF "$(make_stamp "$lock")" "$venv/ready"
+}
+
+if is_up_to_date "$@"; then
     exit
 fi
 
@@ -46,6 +49,22 @@ if ! has_pip && ! "$python" -c 'import ensurepip' 2> /dev/null; then
     exit 1
 fi
 
+# macOS has no flock command. The lock belongs to the descriptor, so it lasts until this script ends.
+exec 9>> "$venv.lock"
+if ! "$python" -c 'import fcntl; fcntl.flock(9, fcntl.LOCK_EX | fcntl.LOCK_NB)' 2> /dev/null; then
+    echo "Waiting for another installation in the folder $venv…"
+    "$python" -c 'import fcntl; fcntl.flock(9, fcntl.LOCK_EX)'
+fi
+if is_up_to_date "$@"; then
+    exit
+fi
+
+# Convenor may be running in the environment, so it is cleared only for another interpreter or folder.
+is_reusable() (
+    set +u
+    [ "$("$venv/bin/python" -c "$describe")" = "$interpreter" ] && . "$venv/bin/activate" && [ "$VIRTUAL_ENV" -ef "$venv" ]
+) 2> /dev/null
+
 report_failure() {
     echo "The set-up did not finish, and the lines above say why. If the package index did not answer,"
     echo "check the connection, HTTPS_PROXY and PIP_INDEX_URL. Then run the same command again."
@@ -57,7 +76,7 @@ report_failure() {
 trap report_failure EXIT
 
 echo "Setting up Convenor in the folder $venv. This is done once."
-"$python" -m venv --clear --without-pip "$venv"
+is_reusable || "$python" -m venv --clear --without-pip "$venv"
 
 if ! has_pip; then
     python=$venv/bin/python
@@ -87,5 +106,6 @@ echo "Installing Convenor…"
 install_with_uv --no-deps --editable . || install_with_pip --editable .
 [ $# = 0 ] || install_with_uv "$@"
 
-make_stamp "$lock" > "$venv/ready"
+# An environment for development can also run Convenor.
+printf '%s\n' "$(make_stamp requirements.txt)" "$(make_stamp "$lock")" > "$venv/ready"
 trap - EXIT
