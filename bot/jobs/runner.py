@@ -12,7 +12,7 @@ from bot.framework.context import CommandContext
 from bot.framework.feature import Job
 from bot.parse.values import ArgumentConversionError
 from bot.ports.queues import ScheduledJob
-from bot.ports.store import T
+from bot.ports.store import JOB_LANE, T
 
 SCHEDULER_CHANNEL = ChannelRef("clock", "", "@clock")
 """The channel that the requests of jobs come from. No group uses it."""
@@ -34,8 +34,10 @@ async def run_scheduled_job(engine: Engine[T], scheduled: ScheduledJob) -> JobOu
     Any exception is passed on to the scheduler, which retries later.
     """
     job = engine.registry.jobs[scheduled.kind]
-    # Jobs have no lane of their own, so they run in the order in which they were due.
-    return await engine.store.write(lambda tx: _run_once(engine, tx, job, scheduled), long=job.long_running)
+    # Jobs share one lane, so they run in the order in which they were due.
+    return await engine.store.write(
+        lambda tx: _run_once(engine, tx, job, scheduled), lane=JOB_LANE, long=job.long_running
+    )
 
 
 def _run_once(engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) -> JobOutcome:
