@@ -24,7 +24,7 @@ class DeliveryFailure(StrEnum):
     RECIPIENT_REFUSED = "recipient_refused"
     """The recipient does not accept private messages from the bot."""
     EMAIL_DEFERRED = "email_deferred"
-    """The mail server refuses the sender, the relay or more email for now. The email is held and retried."""
+    """The mail server refuses an email without blaming the recipient's mailbox. It is held and retried."""
     NO_SHARED_SERVER = "no_shared_server"
     """The bot shares no server with the recipient. The bot may have been removed, so they may still be a member."""
     BLOCKED = "blocked"

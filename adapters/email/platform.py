@@ -80,7 +80,7 @@ class EmailPlatform(Generic[T]):
             return CheckResult(
                 "test email",
                 f"{address[:80]!r} is not a valid email address",
-                "Use an address such as --mail ana@example.org",
+                "Use an address such as ana@example.org.",
             )
         if not self._settings.can_send_email or not (
             self._url_monitor.has_public_url or is_local_trial_setup(self._settings)
@@ -129,7 +129,7 @@ class EmailPlatform(Generic[T]):
             button_url=self._links.make_sign_in_url(),
         )
         started_at = monotonic()
-        remedy = "Check the host and login in CONVENOR_IMAP_URL. It must be the mailbox of CONVENOR_MAIL_FROM."
+        remedy = "Check the host and login of CONVENOR_IMAP_URL. It must have the mailbox of CONVENOR_MAIL_FROM."
         expected_errors: tuple[type[Exception], ...] = (*list_imap_exception_types(), GatewayError)
         try:
             await self.gateway.send(email, message_key)

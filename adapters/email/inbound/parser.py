@@ -106,6 +106,8 @@ class InboundEmail:
     """Whether DMARC failed, or `From` does not have exactly one address. False does not prove authenticity."""
     failure_status: str | None
     """The status code, such as 5.1.1, if it reports that delivery was given up (RFC 3463)."""
+    failure_diagnostic: str
+    """The refusing server's own words in such a report. Some servers give every failure the status 5.0.0."""
     unquoted_text: str
     """The author's own text, without quotations. Its first line may be a vote."""
     has_attachments: bool
@@ -143,6 +145,7 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
     is_report = message.get_content_type() == "multipart/report"
     report_text = _get_report_text(message) if is_report else ""
     status = re.search(r"(?im)^status:\s*([45][0-9.]{0,8})", report_text)
+    diagnostic = re.search(r"(?im)^diagnostic-code:((?:.|\n[ \t]){0,500})", report_text)
     references = " ".join(
         (
             *_list_headers(message, "In-Reply-To"),
@@ -174,6 +177,7 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
         has_failed_sender_check=len(senders) != 1
         or any(map(_is_dmarc_failure, _list_headers(message, "Authentication-Results"))),
         failure_status=status[1] if status and re.search(r"(?im)^action:\s*failed", report_text) else None,
+        failure_diagnostic=" ".join(diagnostic[1].split()) if diagnostic else "",
         unquoted_text=text,
         has_attachments=any(part.get_filename() for part in parts) or len(raw) > MAX_EMAIL_BYTES,
     )

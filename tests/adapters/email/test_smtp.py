@@ -6,7 +6,7 @@ from email import message_from_bytes
 from email.header import decode_header, make_header
 
 import pytest
-from aiosmtplib import SMTPDataError, SMTPRecipientRefused
+from aiosmtplib import SMTPRecipientRefused
 from sqlmodel import select
 
 from adapters.email.gateway import OutgoingEmail
@@ -16,12 +16,15 @@ from bot.blocks import Paragraph
 from bot.contracts.interactions import UserLocale
 from bot.delivery_failures import DeliveryFailure
 from bot.i18n import verbatim_text
+from storage.engine.outbox import OutboxEntry, OutboxState
 from storage.groups.tables import Account
 from storage.services import outages
 from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group
 from tests.support.web.site import Site, fetch_page_as
 
 RELAY_DENIED = "554 5.7.1 Relay access denied"
+PROHIBITED = "550 Administrative prohibition"
+SPAM = "554 5.7.1 Message rejected as spam"
 QUOTA_EXCEEDED = "550 5.4.5 Daily user sending quota exceeded"
 
 
@@ -32,6 +35,15 @@ QUOTA_EXCEEDED = "550 5.4.5 Daily user sending quota exceeded"
         ("5.2.2 Mailbox over quota", True),
         ("No such user: relay@example.org", True),
         ("5.1.0 <bot@example.org>: Sender address rejected", False),
+        ("5.1.1 <bot@example.org>: Sender address rejected: User unknown", False),
+        ("5.5.0 Requested action not taken: mailbox unavailable", True),
+        ("Mailbox unavailable. Your IP address is block listed", False),
+        ("Mailbox <ana@example.org> does not exist", True),
+        ("Invalid recipient", True),
+        ("Administrative prohibition", False),
+        ("Recipient address rejected: Access denied", False),
+        ("Your account has been disabled", False),
+        ("Zugriff verweigert", False),
         ("relay not permitted", False),
         ("Hourly limit reached", False),
     ],
@@ -43,17 +55,14 @@ def test_only_a_refused_mailbox_is_a_bounce(words: str, *, is_bounce: bool) -> N
     assert "@" not in str(error), "it is logged"
 
 
-def test_refused_content_is_given_up_without_a_bounce() -> None:
-    error = RefusalError(SMTPDataError(554, "5.7.1 Rejected as spam"))
-    assert (error.permanent, error.failure) == (True, None)
-
-
 @pytest.mark.parametrize(
     ("refused", "reply", "is_outage"),
     [
         ("RCPT", RELAY_DENIED, True),
         ("MAIL", "553 5.7.1 Sender address rejected", True),
         (AMINA_EMAIL, RELAY_DENIED, False),
+        ("RCPT", PROHIBITED, False),
+        ("DATA", SPAM, False),
         ("MAIL", QUOTA_EXCEEDED, False),
         pytest.param("DATA", QUOTA_EXCEEDED, False, marks=pytest.mark.postgres),
     ],
@@ -84,6 +93,29 @@ async def test_email_waits_while_the_sender_has_a_problem(
     await site.world.advance(hours=1)
     assert "Tea?" in site.mail_server.take_emails()[0]["Subject"]
     assert "mail server" not in (await ana.send("/inbox")).text
+
+
+@pytest.mark.small
+async def test_refused_email_holds_up_no_other_and_is_given_up_without_a_bounce(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.jobs.outbox_dispatcher._MAX_BLOCKED_ATTEMPTS", 12)  # Ten hours, instead of 30 days.
+    ana = await create_web_group(site)
+    await add_web_member(site)
+    site.mail_server.refusals["DATA"] = SPAM
+    await ana.send('/poll open "Tea?" closes:"in 7 days"')
+    await site.world.advance(minutes=45)
+
+    site.mail_server.refusals.clear()
+    await ana.send('/poll open "Coffee?" closes:"in 7 days"')
+    await site.world.advance(minutes=15)
+    (email,) = site.mail_server.take_emails()
+    assert "Coffee?" in email["Subject"]
+
+    site.mail_server.refusals["RCPT"] = PROHIBITED
+    await site.world.advance(hours=12)
+    assert OutboxState.DEAD_LETTER in await site.world.read_db(lambda tx: tx.exec(select(OutboxEntry.state)).all())
+    assert not any(await site.world.read_db(lambda tx: tx.exec(select(Account.refused_at)).all()))
 
 
 async def test_relay_that_accepts_a_member_has_no_outage(site: Site) -> None:

@@ -83,7 +83,7 @@ class FakeMailServer:
     ) -> str:
         """Accept a recipient unless the address is in `rejected_addresses`."""
         if address in self.rejected_addresses:
-            return "550 nobody here"
+            return "550 No such user here"
         if refusal := self.refusals.get(address) or self.refusals.get("RCPT"):
             return refusal
         envelope.rcpt_tos.append(address)
