@@ -102,10 +102,10 @@ class _GeneratedBody(RequestBody):
     def to_arguments(self, current: Schema | None) -> dict[str, str]:
         arguments = {}
         for name, value in self.model_dump(by_alias=True).items():
-            if value is not None:
-                arguments[name] = _format_value(value)
-            elif name in self.clearable_names and f"param_{name}" in self.model_fields_set:
+            if value in (None, "") and name in self.clearable_names and f"param_{name}" in self.model_fields_set:
                 arguments[name] = CLEARED.value
+            elif value is not None:
+                arguments[name] = _format_value(value)
         return arguments
 
 

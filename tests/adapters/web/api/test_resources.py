@@ -394,6 +394,7 @@ async def test_null_clears_an_optional_value_and_an_omitted_one_stays(client: Ap
     assert created["due_at"] == "2026-12-04T23:59:00Z"
     edited = await client.post("actions/A-1/edit", {"due": None})
     assert (edited["due_at"], edited["recurrence"], edited["label"]) == (None, None, "Plan")
+    assert not (await client.post("actions/A-1/edit", {"workstream": ""}))["label"]
     assert (await client.post("actions/import", {"items": "Ben to draft it\nPrint it"}))["open"] == 3
 
 
