@@ -8,7 +8,21 @@ import sys
 import traceback
 from pathlib import Path
 
-from benchmarks import clicks, closing, digests, discord, growth, outbox, scaling, search, slack, starting, week, writer
+from benchmarks import (
+    clicks,
+    closing,
+    deadlines,
+    digests,
+    discord,
+    growth,
+    outbox,
+    scaling,
+    search,
+    slack,
+    starting,
+    week,
+    writer,
+)
 from benchmarks.measure import Measurement
 from bot.app.process import tune_garbage_collector
 
@@ -19,6 +33,7 @@ BENCHES = {
     "discord": discord.run_benchmark,
     "digests": digests.run_benchmark,
     "closing": closing.run_benchmark,
+    "deadlines": deadlines.run_benchmark,
     "writer": writer.run_benchmark,
     "growth": growth.run_benchmark,
     "search": search.run_benchmark,

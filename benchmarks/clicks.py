@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from statistics import median
 
+from benchmarks.baseline import compare_to_votes
 from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import Measurement, compare_to_limit
 from benchmarks.slack_load import SlackLoad, create_voters
@@ -18,15 +19,20 @@ CALL_SECONDS = 0.1
 QUIET_SECONDS = 3.0
 """Longer than any pause between the edits of a card."""
 MAX_CALLS_PER_VOTE = 1.1
+MAX_WAIT_IN_VOTES = 10
 CHANNEL = "C1"
 
 
 def run_benchmark() -> Iterator[Measurement]:
     with temporary_folder() as folder:
-        yield from asyncio.run(_measure_clicks(folder))
+        calls, seconds = asyncio.run(_measure_clicks(folder))
+    yield compare_to_limit("clicks.calls_per_vote", calls / VOTERS, "calls", MAX_CALLS_PER_VOTE)
+    yield from compare_to_votes("clicks.ack.p50", seconds, MAX_WAIT_IN_VOTES)
 
 
-async def _measure_clicks(folder: Path) -> list[Measurement]:
+async def _measure_clicks(folder: Path) -> tuple[int, float]:
+    """Return the number of calls to Slack, and the median seconds until a click is acknowledged."""
+
     async def vote(number: int) -> float:
         await asyncio.sleep(number * SECONDS_BETWEEN_VOTES)
         reply, seconds = await slack.click_button(bot.url, slack.button_values["Yes"], voters[number].user, CHANNEL)
@@ -44,10 +50,7 @@ async def _measure_clicks(folder: Path) -> list[Measurement]:
             slack.call_count = 0
             latencies = await asyncio.gather(*map(vote, range(VOTERS)))
             await _wait_for_last_call(slack)
-    return [
-        compare_to_limit("clicks.calls_per_vote", slack.call_count / VOTERS, "calls", MAX_CALLS_PER_VOTE),
-        compare_to_limit("clicks.ack.p50", median(latencies) * 1000, "ms", CALL_SECONDS * 1000 / 2),
-    ]
+    return slack.call_count, median(latencies)
 
 
 async def _wait_for_last_call(slack: SlackLoad) -> None:

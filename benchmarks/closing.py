@@ -6,19 +6,20 @@ import asyncio
 import time
 from collections.abc import Iterator
 
+from benchmarks.baseline import compare_to_votes
 from benchmarks.group_builder import CREATOR, BenchGroup, format_voter_name, temporary_folder
-from benchmarks.measure import Measurement, compare_to_limit
+from benchmarks.measure import Measurement
 from bot.contracts.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
 
 VOTES = 100_000
 PEOPLE, PARTS = 1_000, 100
-MAX_SECONDS = 2.0
+MAX_TIME_IN_VOTES = 400
 
 
 def run_benchmark() -> Iterator[Measurement]:
-    yield compare_to_limit(f"close.{VOTES}_s", asyncio.run(_measure_poll()), "s", MAX_SECONDS)
-    yield compare_to_limit("parts.close_s", asyncio.run(_measure_multipart_poll()), "s", MAX_SECONDS)
+    yield from compare_to_votes(f"close.{VOTES}", asyncio.run(_measure_poll()), MAX_TIME_IN_VOTES)
+    yield from compare_to_votes("parts.close", asyncio.run(_measure_multipart_poll()), MAX_TIME_IN_VOTES)
 
 
 async def _measure_poll() -> float:

@@ -8,8 +8,9 @@ from datetime import timedelta
 from pathlib import Path
 from statistics import median
 
+from benchmarks.baseline import compare_to_votes
 from benchmarks.group_builder import CREATOR, BenchGroup, add_ballots, format_voter_name, temporary_folder
-from benchmarks.measure import ROUNDS, Measurement, Timings, compare_to_limit
+from benchmarks.measure import ROUNDS, Measurement, Timings
 from commands.polls.selectors.finding import MAX_OPEN_POLLS
 from storage.session import UnitOfWork
 
@@ -18,14 +19,14 @@ CLOSED, OPEN, VOTED = 180, 20, 10
 """The numbers of closed polls, open polls, and open polls in which everyone has voted."""
 ACTIONS = 2_000
 """The number of action items. A quarter are overdue, and ten are assigned to the coordinator."""
-TARGET_SECONDS = 0.3
+MAX_TIME_IN_VOTES = 60
 
 
 def run_benchmark() -> Iterator[Measurement]:
-    yield asyncio.run(_measure_digest())
+    yield from compare_to_votes(f"digest.{MEMBERS}_members", asyncio.run(_measure_digest()), MAX_TIME_IN_VOTES)
 
 
-async def _measure_digest() -> Measurement:
+async def _measure_digest() -> float:
     with temporary_folder() as directory:
         group = await make_busy_group(directory)
         timings, text = Timings(), ""
@@ -34,7 +35,7 @@ async def _measure_digest() -> Measurement:
                 text = repr(await group.run_command(CREATOR, "/digest show"))
         await group.app.close()
     assert "Open 0?" in text
-    return compare_to_limit("digest.5000_members_s", median(timings.wall), "s", TARGET_SECONDS)
+    return median(timings.wall)
 
 
 async def make_busy_group(directory: Path) -> BenchGroup:

@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import Iterator
 from datetime import timedelta
 
+from benchmarks.baseline import compare_to_votes
 from benchmarks.group_builder import CREATOR, BenchGroup, format_voter_name, temporary_folder
 from benchmarks.measure import Measurement, Timings, compare_to_limit
 from tests.support.database import growth
@@ -13,7 +14,7 @@ from tests.support.database import growth
 MAX_GROWTH = 1.2
 """The limit on the ratio of SQLite steps with 1,000 groups to those with 10, and of an old group to a new one."""
 MEMBERS = 5_000
-MAX_WAIT_SECONDS = 0.2
+MAX_WAIT_IN_VOTES = 40
 """The limit on a vote's latency while a poll opens for all members."""
 
 
@@ -23,7 +24,7 @@ def run_benchmark() -> Iterator[Measurement]:
             small, large = asyncio.run(measure(directory))
         for name in ("vote", "inbox", "dashboard"):
             yield compare_to_limit(f"{subject}.{name}", large[name] / small[name], "times", MAX_GROWTH)
-    yield compare_to_limit(f"opening.{MEMBERS}_wait_s", asyncio.run(_measure_slowest_vote()), "s", MAX_WAIT_SECONDS)
+    yield from compare_to_votes(f"opening.{MEMBERS}_wait", asyncio.run(_measure_slowest_vote()), MAX_WAIT_IN_VOTES)
 
 
 async def _measure_slowest_vote() -> float:

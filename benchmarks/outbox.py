@@ -28,7 +28,7 @@ from tests.support.harness import START, TIMEOUT_SECONDS
 FEW, MANY = 100, 100_000
 REQUESTS_PER_SECOND = 50
 """Discord's global rate limit."""
-MAX_WAIT_SECONDS = 2.0
+MAX_MESSAGES_BEFORE_CARD = 100
 MAX_GROWTH = 1.2
 
 
@@ -53,8 +53,9 @@ class ThrottledGateway(RecordingGateway):
 
 def run_benchmark() -> Iterator[Measurement]:
     with temporary_folder() as directory:
-        elapsed = asyncio.run(_measure_card_wait(directory))
-    yield compare_to_limit(f"outbox.{MANY}_card_s", elapsed, "s", MAX_WAIT_SECONDS)
+        seconds, sent_count = asyncio.run(_measure_card_wait(directory))
+    yield Measurement(f"outbox.{MANY}_card_s", seconds, "s")
+    yield compare_to_limit(f"outbox.{MANY}_card_messages", sent_count, "messages", MAX_MESSAGES_BEFORE_CARD)
     steps = []
     for waiting in (FEW, MANY):
         with temporary_folder() as directory:
@@ -83,18 +84,20 @@ async def _make_group(directory: Path, gateway: RecordingGateway, waiting: int) 
     return group
 
 
-async def _measure_card_wait(directory: Path) -> float:
-    """Return the seconds from the command to the posted card, with the jobs running under APScheduler."""
+async def _measure_card_wait(directory: Path) -> tuple[float, int]:
+    """Return the seconds and the messages from the command to the posted card, under APScheduler."""
     gateway = ThrottledGateway()
     group = await _make_group(directory, gateway, MANY)
     await group.app.start_background_work()
     await asyncio.wait_for(gateway.is_sending_privately.wait(), TIMEOUT_SECONDS)
+    sent_before = len(gateway.messages)
     started = time.perf_counter()
     await group.run_command(CREATOR, '/poll open "Is it urgent?" closes:"in 7 days"')
     await asyncio.wait_for(gateway.has_card.wait(), TIMEOUT_SECONDS)
     seconds = time.perf_counter() - started
+    sent_count = len(gateway.messages) - sent_before
     await group.app.close()
-    return seconds
+    return seconds, sent_count
 
 
 async def count_steps(directory: Path, waiting: int) -> dict[str, int]:

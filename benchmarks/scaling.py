@@ -1,6 +1,6 @@
-"""Votes per second on PostgreSQL: with a distant database, and with a second instance.
+"""Votes per second on PostgreSQL: with a distant database, with a second instance, and with a larger pool.
 
-Every instance is a process with the default settings. A proxy delays the database's responses. The rates are
+Every instance is a process of its own. A proxy delays the database's responses. The rates are
 by the wall clock, because waiting is what they measure.
 """
 
@@ -29,6 +29,8 @@ ROUNDS, SECONDS, WARM_SECONDS = 3, 6.0, 6.0
 NEARBY_DELAY, DISTANT_DELAY = 0.002, 0.04
 """The seconds that are added to each round trip."""
 MIN_NEARBY_SHARE, MIN_SECOND_INSTANCE_GAIN = 0.6, 1.7
+LARGE_POOL_SIZE = 12
+MIN_LARGE_POOL_GAIN = 2.0
 
 
 def run_benchmark() -> Iterator[Measurement]:
@@ -43,6 +45,7 @@ def run_benchmark() -> Iterator[Measurement]:
     for name, measured, baseline, minimum in (
         ("latency", "2ms", "0ms", MIN_NEARBY_SHARE),
         ("instances", "40ms_two", "40ms_one", MIN_SECOND_INSTANCE_GAIN),
+        ("pool", "40ms_large_pool", "40ms_one", MIN_LARGE_POOL_GAIN),
     ):
         ratio = median(value / base for value, base in zip(rates[measured], rates[baseline], strict=True))
         yield Measurement(f"scaling.{name}", ratio, "times", minimum, ratio / minimum)
@@ -68,6 +71,12 @@ async def _measure_rounds(folder: Path, database_url: str) -> dict[str, list[flo
                     await _measure_rate(voters, [second.url], WARM_SECONDS)
                     proxy.delay = DISTANT_DELAY
                     rates["40ms_two"].append(await _measure_rate(voters, [first.url, second.url], SECONDS))
+        proxy.delay = 0
+        settings["CONVENOR_DATABASE_URL"] += f"?pool_size={LARGE_POOL_SIZE}"
+        async with run_instance(folder / "first", settings) as large:
+            await _measure_rate(voters, [large.url], WARM_SECONDS)
+            proxy.delay = DISTANT_DELAY
+            rates["40ms_large_pool"] = [await _measure_rate(voters, [large.url], SECONDS) for _ in range(ROUNDS)]
         return rates
 
 
