@@ -40,7 +40,7 @@ TOML_FILE = "convenor.toml"
 _TYPO_SIMILARITY = 0.93
 """How closely an unknown variable must resemble a setting to be reported as a typo, from 0 to 1 (difflib)."""
 _DISCOVERY_PATH = "/.well-known/openid-configuration"
-URL_ENCODING_ADVICE = "In a password, use %40 for @, %23 for #, %2F for /, %3F for ?, %5B for [ and %5D for ]"
+_URL_ENCODING_ADVICE = "In a password, use %40 for @, %23 for #, %2F for /, %3F for ?, %5B for [ and %5D for ]"
 _MAIL_SCHEMES_BY_PORT = {25: "smtp", 587: "smtp", 465: "smtps", 143: "imap", 993: "imaps"}
 """A client that is wrong about whether a port begins with TLS cannot connect (RFC 8314)."""
 
@@ -167,7 +167,7 @@ def _make_url_parser(*schemes: str) -> Callable[[object], str]:
         except ValueError:
             is_valid = False
         if not is_valid and "@" in url and url.partition("://")[0] in schemes:
-            raise ValueError(f"check the host and port. {URL_ENCODING_ADVICE}")
+            raise ValueError(f"check the host and port. {_URL_ENCODING_ADVICE}")
         if not is_valid:
             raise ValueError(f"must be a URL that begins with {' or '.join(f'{scheme}://' for scheme in schemes)}")
         return url
@@ -224,7 +224,7 @@ def _parse_mail_url(protocol: str, value: object) -> str:
     url = _make_url_parser(protocol, f"{protocol}s")(value).rstrip("/")
     parts = urlsplit(url)
     if parts.path or parts.query or parts.fragment:
-        raise ValueError(f"remove any folder or options after the host and port. {URL_ENCODING_ADVICE}")
+        raise ValueError(f"remove any folder or options after the host and port. {_URL_ENCODING_ADVICE}")
     if parts.port and (scheme := _MAIL_SCHEMES_BY_PORT.get(parts.port, parts.scheme)) != parts.scheme:
         raise ValueError(f"port {parts.port} is for {scheme}://. Change the port, or the beginning of the URL")
     needs_login = protocol == "imap" or "@" in parts.netloc

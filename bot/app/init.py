@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import os
+import re
 import shutil
 import sys
 from collections.abc import Callable, Coroutine, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory, TemporaryFile
-from typing import Any, Final
+from typing import Any, Final, Literal
 from urllib.parse import quote
 
 from dotenv import set_key
@@ -25,7 +26,6 @@ from bot.ports.gateways import CheckResult
 from bot.settings import (
     ENV_FILE,
     FIELD_NAMES_BY_ENV_VARIABLE,
-    URL_ENCODING_ADVICE,
     InvalidSettingsError,
     Settings,
     read_settings,
@@ -36,6 +36,16 @@ from storage.db.database import PRIVATE_FILE_MODE
 Check = Callable[[Settings], Coroutine[Any, Any, Sequence[CheckResult]]]
 
 _NOT_EMPTY: Final = Validator.from_callable(bool, "Enter an answer, or press Ctrl-C to stop.")
+_ANSWER_NAMES: Final = {
+    "SLACK_APP_TOKEN": "the app-level token",
+    "SLACK_BOT_TOKEN": "the bot token",
+    "DISCORD_TOKEN": "the token",
+    "CONVENOR_MAIL_FROM": "Convenor's email address",
+    "CONVENOR_SMTP_URL": "the outgoing server",
+    "CONVENOR_IMAP_URL": "the incoming server",
+    "CONVENOR_WEB_URL": "the public address",
+}
+"""What the questions call each variable. Whoever answers them has not seen `.env`."""
 _SLACK_STEPS: Final = """
 1. Open https://api.slack.com/apps, and select Create New App, then From a manifest.
    Choose your workspace, paste the manifest above, and create the app.
@@ -86,11 +96,12 @@ class _Setup:
         print(_EMAIL_STEPS)
         self._add(
             _check_smtp,
-            CONVENOR_MAIL_FROM=lambda: self._read("Convenor's email address"),
+            CONVENOR_MAIL_FROM=self._read_sender,
             CONVENOR_SMTP_URL=self._read_smtp_url,
         )
         self._add(_check_web_url, CONVENOR_WEB_URL=lambda: self._read("Public address (https://…)"))
         self._add(_check_imap, CONVENOR_IMAP_URL=self._read_imap_url)
+        self._offer_test_email()
         if not is_local_url(str(self.settings.web_url)) and not _is_in_image():
             print(
                 f"\nA reverse proxy must forward {self.settings.web_url} to {get_listening_url(self.settings)}."
@@ -105,43 +116,90 @@ class _Setup:
             try:
                 settings = read_settings(additions=self.new_values | values)
             except InvalidSettingsError as error:
-                print(str(error).replace(f" {URL_ENCODING_ADVICE}.", ""))  # Here, that is done for the operator.
+                _print_finding(str(error))
                 continue
-            results = [check.hide_secrets(result, settings) for result in asyncio.run(run_check(settings))]
-            for line, _ in check.format_results(results):
-                print(line)
-            if not any(result.remedy for result in results):
+            if _report_results(asyncio.run(run_check(settings)), settings):
                 self.settings = settings
                 self.new_values |= values
                 return
 
-    def _read(self, question: str, *, is_required: bool = True) -> str:
+    def _offer_test_email(self) -> None:
+        _, email = make_web_and_email_platforms(self.settings, SystemClock())
+        while address := self._read("Send a test email to (empty for none)", validator=None):
+            if _report_results([asyncio.run(email.send_test_email(address))], self.settings):
+                print("Its button will work once Convenor runs.")
+                return
+
+    def _read(self, question: str, validator: Validator | None = _NOT_EMPTY) -> str:
         """Read an answer that is not secret. If the question is repeated, the last answer can be edited."""
         default = self._answers.get(question, "")
-        answer = prompt(f"{question}: ", default=default, validator=_NOT_EMPTY if is_required else None).strip()
+        answer = prompt(f"{question}: ", default=default, validator=validator, validate_while_typing=False).strip()
         self._answers[question] = answer
         return answer
 
+    def _read_sender(self) -> str:
+        validator = _make_validator(
+            lambda text: _are_valid(CONVENOR_MAIL_FROM=text), "Enter an address in ASCII, such as convenor@example.org."
+        )
+        return self._read("Convenor's email address", validator)
+
     def _read_smtp_url(self) -> str:
-        server = self._read("Outgoing server (such as smtp.example.org:587)")
-        user = self._read("User name (empty for none)", is_required=False)
+        validator = _make_validator(
+            lambda text: _are_valid(CONVENOR_SMTP_URL=_make_mail_url("smtp", text)),
+            "Enter the server's name and its port for sending, which is usually 587 or 465.",
+        )
+        server = self._read("Outgoing server (such as smtp.example.org:587)", validator)
+        user = self._read("User name (empty for none)", validator=None)
         self._answers["User name"] = user
-        return _read_mail_url("smtps" if server.endswith(":465") else "smtp", server, user)
+        return _make_mail_url("smtp", server, _read_login(user) if user else "")
 
     def _read_imap_url(self) -> str | None:
-        server = self._read("Incoming IMAP server, for votes by reply (empty for none)", is_required=False)
-        scheme = "imap" if server.endswith(":143") else "imaps"
-        return _read_mail_url(scheme, server, self._read("User name")) if server else None
+        validator = _make_validator(
+            lambda text: not text or _are_valid(CONVENOR_IMAP_URL=_make_mail_url("imap", text, "user:password@")),
+            "Enter the server's name and its port for IMAP, such as imap.example.org:993.",
+        )
+        server = self._read("Incoming IMAP server, for votes by reply (empty for none)", validator)
+        return _make_mail_url("imap", server, _read_login(self._read("User name"))) if server else None
 
 
-def _read_mail_url(default_scheme: str, server: str, user: str) -> str:
-    """Read the user's password, if there is a user, and return the URL. `server` may begin with a scheme."""
+def _make_validator(is_valid: Callable[[str], bool], advice: str) -> Validator:
+    return Validator.from_callable(lambda text: is_valid(text.strip()), advice, move_cursor_to_end=True)
+
+
+def _are_valid(**values: str) -> bool:
+    try:
+        read_settings(additions=values)
+    except InvalidSettingsError:
+        return False
+    return True
+
+
+def _read_login(user: str) -> str:
+    """Read the user's password, and return the part of a URL that precedes the host."""
+    password = prompt("Password: ", is_password=True, validator=_NOT_EMPTY)
+    return f"{quote(user, safe='')}:{quote(password, safe='')}@"
+
+
+def _make_mail_url(protocol: Literal["smtp", "imap"], server: str, login: str = "") -> str:
+    """Build a mail server's URL. Unless `server` begins with a scheme, its port decides whether TLS is implicit."""
     scheme, _, host = server.rpartition("://")
-    login = ""
-    if user:
-        password = prompt("Password: ", is_password=True, validator=_NOT_EMPTY)
-        login = f"{quote(user, safe='')}:{quote(password, safe='')}@"
+    has_implicit_tls = host.endswith(":465") if protocol == "smtp" else not host.endswith(":143")
+    default_scheme = f"{protocol}s" if has_implicit_tls else protocol
     return f"{scheme or default_scheme}://{login}{host}"
+
+
+def _report_results(results: Sequence[CheckResult], settings: Settings) -> bool:
+    """Print the results of a check, and return whether it has passed."""
+    for line, _ in check.format_results(check.hide_secrets(result, settings) for result in results):
+        _print_finding(line)
+    return not any(result.remedy for result in results)
+
+
+def _print_finding(text: str) -> None:
+    """Print a text that was written for `convenor check`, with the names of answers in place of variables."""
+    for variable, name in _ANSWER_NAMES.items():
+        text = re.sub(rf"(?m)^( *){variable}", rf"\1{name.capitalize()}", text).replace(variable, name)
+    print(text)
 
 
 async def _check_slack(settings: Settings) -> Sequence[CheckResult]:
@@ -163,10 +221,13 @@ async def _check_imap(settings: Settings) -> Sequence[CheckResult]:
 
 
 async def _check_web_url(settings: Settings) -> Sequence[CheckResult]:
-    """Check a local address. A public one cannot answer yet, so the server tests it when it starts."""
+    """Check a local address, or the scheme of a public one. That cannot answer until the server has started."""
     web, _ = make_web_and_email_platforms(settings, SystemClock())
     monitor = PublicUrlMonitor(settings, web.links)
-    return [] if monitor.has_public_url else [await monitor.check()]
+    if not monitor.has_public_url:
+        return [await monitor.check()]
+    finding = f"{settings.web_url} is not encrypted, so others could read members' links and vote as them. Use https://"
+    return [CheckResult("address", finding, is_warning=True)] if web.links.url.startswith("http:") else []
 
 
 def add_platform() -> None:
@@ -179,7 +240,7 @@ def add_platform() -> None:
     setup = _Setup()
     TemporaryFile(dir=Path(ENV_FILE).resolve().parent).close()  # Fail now, and not after the last answer.
     questions = {"slack": setup.ask_slack, "discord": setup.ask_discord, "email": setup.ask_email}
-    validator = Validator.from_callable(lambda text: text.strip().lower() in questions, "Enter one of the three.")
+    validator = _make_validator(lambda text: text.lower() in questions, "Enter one of the three.")
     name = prompt("Slack, Discord or email? ", validator=validator, validate_while_typing=False).strip().lower()
     if name in map(str.lower, setup.settings.configured_platforms) and not setup.settings.list_missing_requirements():
         print(f"{name.capitalize()} is already set up. To set it up again, first remove its lines from {ENV_FILE}.")
@@ -188,8 +249,13 @@ def add_platform() -> None:
     _add_to_env_file(setup.new_values)
     print(
         f"\nSaved {ENV_FILE}. Keep a copy in a password manager: its secret key cannot be recovered.\n\n"
-        f"Once Convenor runs, {next_steps}\nStart it in this folder with:\n\n  {_get_run_command(setup.settings)}"
+        f"Once Convenor runs, {next_steps}\nStart it in this folder with:\n\n  {_get_run_command(setup.settings)}\n"
     )
+    if _is_in_image():
+        print("Docker keeps it running, also after a restart. To bring along the data of a trial, first see")
+    else:
+        print("It stops when you close the terminal. To keep it running, move it to a service with its data:")
+    print("docs/how-to/operator.md#run-convenor-as-a-service")
 
 
 def _add_to_env_file(values: dict[str, str]) -> None:
