@@ -56,12 +56,12 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
     PollAudit.TIME_RESTORED: OrdinaryAct(Text("Poll extended after an outage"), visibility=AuditVisibility.PUBLIC),
     PollAudit.DEADLINE_RESTORED: PrivilegedAct(
         Text("Original poll deadline restored"),
-        lambda n: Plural("{n} extension undone", "{n} extensions undone", n=n),
+        lambda n: Plural("{n} poll deadline restored", "{n} poll deadlines restored", n=n),
         visibility=AuditVisibility.PUBLIC,
     ),
     PollAudit.EXTENDED: PrivilegedAct(
-        Text("Poll extended"),
-        lambda n: Plural("{n} poll extended", "{n} polls extended", n=n),
+        Text("Poll deadline changed"),
+        lambda n: Plural("{n} poll deadline changed", "{n} poll deadlines changed", n=n),
         visibility=AuditVisibility.PUBLIC,
     ),
     PollAudit.RESTARTED: OrdinaryAct(

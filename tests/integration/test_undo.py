@@ -56,14 +56,6 @@ async def test_undo_in_a_direct_message_reverts_the_last_command_in_any_group(wo
             "This cannot be undone, because someone has already voted in the poll.\n[1] Cancel poll",
         ),
         (
-            "/charter propose consent",
-            ("ben", '/poll "Green tea?" friday'),
-            (
-                "This change cannot be undone, because a poll has already been opened under the new decision"
-                " rules.\n[1] Browse other rules"
-            ),
-        ),
-        (
             '/rotation create "facilitator" "every monday" pool:@ben',
             ("ben", "/rotation accept T-1"),
             (

@@ -25,4 +25,4 @@ class PollEdit:
     restores_earlier_text: bool = False
     """Whether the votes on an earlier text count again. Only edits made by Convenor 0.1.0 have it."""
     uses_extension: bool = False
-    """Whether it is one of the limited number of edits that can move a poll's deadline."""
+    """Whether it moved the deadline. Only edits made by Convenor 0.2.0 have it."""

@@ -24,6 +24,7 @@ from commands.polls.commands.opening import (
     OpenPoll,
 )
 from commands.polls.domain.consensus import CONSENSUS_METHODS, needs_responses
+from commands.polls.permissions.proposing import can_propose
 from commands.polls.selectors.charter_limits import CharterLimits, get_charter_limits
 from commands.polls.services.opening.create import get_consensus_rules
 
@@ -59,8 +60,10 @@ def _get_vote_method(limits: CharterLimits) -> VotingMethod:
     return next(filter(limits.find_rules, methods), VotingMethod.VOTE)
 
 
-def get_usual_type(limits: CharterLimits) -> VotingMethod:
+def get_usual_type(ctx: Context, limits: CharterLimits) -> VotingMethod:
     """Return the type that an empty form selects."""
+    if not can_propose(ctx):
+        return VotingMethod.CHOICE
     usual = limits.find_default_method(()) or _get_vote_method(limits)
     return VotingMethod.CONSENSUS if usual in CONSENSUS_METHODS else usual
 
@@ -72,10 +75,15 @@ def format_non_binding_hint(limits: CharterLimits, method: VotingMethod) -> Text
     return None if can_decide else Text("Non-binding under your rules.")
 
 
-def customize_menu_item(ctx: Context, item: NewMenuItem) -> NewMenuItem:
-    """Describe a way of deciding as it works under the group's rules. All but "Vote" follow those for consensus."""
+def customize_menu_item(ctx: Context, item: NewMenuItem) -> NewMenuItem | None:
+    """Describe a way of deciding as it works under the group's rules. All but "Vote" follow those for consensus.
+
+    Return None for a proposal that the caller may not post.
+    """
     if item.section is not DECIDE_MENU_SECTION:
         return item
+    if item in POLL_TYPES.values() and not can_propose(ctx):
+        return None
     limits = get_charter_limits(ctx.tx, ctx.group.id, "", [])
     consensus = get_consensus_rules(ctx)
     method = _get_vote_method(limits) if item is VOTE_MENU_ITEM else consensus.method

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from tests.support.harness import World
+from tests.support.scenarios.new_groups import activate_group
 
 
 async def test_proposer_is_told_why_a_passed_charter_could_not_be_adopted(world: World) -> None:
@@ -12,6 +13,7 @@ async def test_proposer_is_told_why_a_passed_charter_could_not_be_adopted(world:
         await person.send(f'/join "{stakeholder}"')
     await ana.send('/poll "Shall we begin?" closes:"in 1 hour"')
     await world.advance(hours=1)
+    await activate_group(world)
     await ana.send("/charter propose igf-nri")
     for person in people:
         await person.send("/vote P-2 yes")

@@ -6,9 +6,10 @@ from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import Actor, World
+from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.twelve_members import DRAFT, click_vote_buttons
 
-MANAGE_OPTIONS = "Edit question; Extend deadline; Close now; Remind voters; Reassign poll; Cancel poll"
+MANAGE_OPTIONS = "Edit question; Change deadline; Close now; Remind voters; Reassign poll; Cancel poll"
 
 
 async def test_open_poll_details_match_approved_view(
@@ -18,7 +19,8 @@ async def test_open_poll_details_match_approved_view(
     await people[0].send("/charter propose balanced")
     ana = people[0]
     await ana.send('/poll "Shall we begin?" "in 1 hour" binding:no')
-    await world.advance(hours=1)  # New members can vote until the first poll has closed.
+    await world.advance(hours=1)
+    await activate_group(world)
     await ana.send(f'/poll "{DRAFT}" text:"It has 12 pages."')
     await click_vote_buttons(people, *["Yes"] * 8, on="P-2")
     await ana.click("Details", on="P-2")
@@ -79,8 +81,8 @@ async def test_voters_are_listed_and_votes_are_shown_after_closing(world: World,
     ana, ben, *_ = people
     await ana.send(f'/poll "{DRAFT}"')
     await ben.send('/vote P-1 no "It is too long."')
-    await ana.send("/poll P-1")
-    await ana.click("View voters")
+    await ben.send("/poll P-1")
+    await ben.click("View voters")
     assert render_notation(world.last_response) == [
         "# Eligible voters",
         "**Civil society:** chloé, ines, maya and omar",

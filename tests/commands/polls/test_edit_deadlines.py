@@ -14,7 +14,7 @@ async def get_length(world: World) -> timedelta:
     return await world.read_db(lambda tx: tx.get_one(Poll, 1).closes_at - START)
 
 
-async def use_up_extensions(world: World, poll: str, settings: str = "") -> list[Actor]:
+async def extend_twice(world: World, poll: str, settings: str = "") -> list[Actor]:
     """Extend a poll of two days twice, by an hour each time, and let Ben vote on the third version."""
     ana, ben, *_ = actors = await create_group(world)
     await ana.send(f'/poll "Raise the fee?" closes:"in 48 hours" {settings}')
@@ -28,21 +28,15 @@ async def use_up_extensions(world: World, poll: str, settings: str = "") -> list
     return actors
 
 
-async def test_third_extension_is_refused_and_its_text_becomes_a_new_poll(world: World) -> None:
-    ana, *_ = await use_up_extensions(world, "P-1", "votes:secret")
-    await ana.send('/poll edit P-1 text:"By 3." confirmed:yes', expect="refusal")
-    await ana.click("New poll", expect="prompt")
-    form = world.last_response
-    assert isinstance(form, Form)
-    await ana.submit_form(form, question="Raise it further?")
-    old, new = await world.read_db(lambda tx: (tx.get_one(Poll, 1), tx.get_one(Poll, 2)))
-    assert (old.text, new.text, new.visibility) == ("By 2.", "By 3.", old.visibility)
+async def test_every_edit_leaves_time_to_vote_again(world: World) -> None:
+    ana, *_ = await extend_twice(world, "P-1", "votes:secret")
+    await ana.send('/poll edit P-1 text:"By 3." confirmed:yes')
+    assert await get_length(world) == timedelta(days=2, hours=3)
 
 
-async def test_only_an_amendment_adopted_by_vote_can_extend_a_third_time(world: World) -> None:
-    ana, ben, cleo, _ = await use_up_extensions(world, "P-1.1", 'items:"Fees | Venue"')
+async def test_amendment_adopted_by_vote_leaves_time_to_vote_again(world: World) -> None:
+    ana, ben, cleo, _ = await extend_twice(world, "P-1.1", 'items:"Fees | Venue"')
     await cleo.send('/object P-1.1 "Too high" resolve:"By nothing."')
-    await ana.send("/amendment accept O-1", expect="refusal")
     await ana.send('/amendment vote P-1.1 closes:"in 48 hours"')
     for actor in (ana, ben, cleo):
         await actor.send('/vote P-2 "1"')
@@ -59,4 +53,8 @@ async def test_edit_never_moves_a_fixed_deadline(world: World) -> None:
     await world.advance(days=3)
     await ana.send('/poll edit P-1 text:"By 2." confirmed:yes', expect="refusal")
     await ana.click("New poll", expect="prompt")
+    form = world.last_response
+    assert isinstance(form, Form)
+    await ana.submit_form(form, question="Raise it further?")
+    assert await world.read_db(lambda tx: [tx.get_one(Poll, number).text for number in (1, 2)]) == ["By 1.", "By 2."]
     assert await get_length(world) == timedelta(days=7)

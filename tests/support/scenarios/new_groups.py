@@ -15,7 +15,7 @@ from tests.support.snapshot import cached_setup
 
 @cached_setup
 async def activate_group(world: World, *, join_policy: JoinPolicy | None = None) -> None:
-    """End the forming stage of the group in `#main`, as if its first poll had closed.
+    """End the forming stage of the group in `#main`, as if it had made its first decision.
 
     Ana then sets the join policy, if one is given.
     """

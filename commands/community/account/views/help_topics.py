@@ -12,7 +12,7 @@ from bot.i18n.input_words import matches_any_translation, to_english_keywords
 from commands.action_items.commands import AddActionItem, ListActionItems
 from commands.community.account.commands import ShowNewMenu
 from commands.digests.commands import ShowDigest
-from commands.polls.commands.opening import OpenPoll
+from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.commands.viewing import ListPolls
 from commands.reminders.commands import AddReminder
 from commands.rotation.commands import CreateRotation, ShowRotation
@@ -35,12 +35,15 @@ OVERVIEW_ROWS = (
         HelpRow(
             Text("Hold a vote"),
             Text('/poll "Publish it?" friday'),
-            OpenPoll,
+            OpenConsensusOrPublicCall,  # Unlike `OpenPoll`, it needs the right to propose.
             button_for(Text("New…"), ShowNewMenu),
             other_ways=(
                 (Text("Find consensus"), Text('/consensus "Meet monthly?"')),
                 (Text("Record a decision"), Text('/agreed "Rent the hall"')),
             ),
+        ),
+        HelpRow(
+            Text("Ask the group"), Text('/poll "Where?" Accra, Lima'), OpenPoll, button_for(Text("New…"), ShowNewMenu)
         ),
         HelpRow(Text("Follow the polls"), "/poll list", ListPolls, button_for(Text("Polls"), ListPolls)),
     ),

@@ -220,7 +220,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, *, has_page
         lines.append(paragraph.text)
     # The channel has seen these changes. Of those to a meeting, only a restored time has a headline.
     is_restored_meeting = kind.startswith("meeting.") and bool(notice.headline)
-    is_public = kind.startswith("action.") or kind == PollAudit.CANCELLED or is_restored_meeting
+    is_public = kind.startswith("action.") or kind in (PollAudit.CANCELLED, PollAudit.EXTENDED) or is_restored_meeting
     policy = replace(
         policies.URGENT_CHANGE if notice.speed is Speed.AT_ONCE else policies.NOTICE.with_speed(notice.speed),
         privacy=Privacy.PUBLIC if is_public else Privacy.PRIVATE,

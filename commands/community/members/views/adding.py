@@ -175,7 +175,7 @@ def render_import_preview(
     )
     blocks.append(ButtonRow((send, make_edit_draft_button(Text("Edit list"), draft))))
     voting_note = (
-        Text("The people you invite will be able to vote in the first poll immediately.")
+        Text("The people you invite will be able to vote in open polls immediately.")
         if is_forming
         else Text("The people you invite will be able to vote in polls opened from now on.")
     )

@@ -14,7 +14,7 @@ from tests.support.harness import World
 
 async def test_help_gives_examples_that_the_reader_may_run(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben = world.get_actors("ana", "ben")
-    await ana.send('/group create "Tea" rules:balanced')  # Only facilitators can open polls.
+    await ana.send('/group create "Tea" rules:balanced')  # Only facilitators can propose.
     for name in ("ben", "luz"):
         await world.get_actor(name).send("/member join government")
     for reader in (ana, ben):

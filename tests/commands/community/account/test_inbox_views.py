@@ -15,6 +15,7 @@ from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import START, World
 from tests.support.samples.sample_inbox_items import ACTION, GROUP, POLL, TURN
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
+from tests.support.scenarios.new_groups import activate_group
 
 WSIS = GroupActivity(
     1,
@@ -56,6 +57,7 @@ async def test_empty_inbox_counts_polls_opened_before_joining(world: World) -> N
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ana.send('/poll open "Send it?" closes:friday')
     await world.advance(days=4)
+    await activate_group(world)
     await ana.send('/poll open "Meet weekly?" closes:friday')
     cleo = world.get_actor("cleo")
     await cleo.send("/member join government")

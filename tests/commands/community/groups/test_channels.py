@@ -224,10 +224,10 @@ async def test_proposer_can_extend_a_poll_whose_card_was_posted_late(world: Worl
     (message,) = response.list_dms("ana")
     assert "Closes Tue 1 Dec, 19:00. The poll was posted late." in message
     assert not response.list_dms("ben")
-    await ana.click("Extend deadline", expect="prompt")
+    await ana.click("Change deadline", expect="prompt")
     assert isinstance(world.last_response, Form)
     await ana.submit_form(world.last_response, "#annex", until="in 3 days", reason="It came late.")
-    assert "Extend deadline" not in (await ana.send_dm("/inbox")).text
+    assert "Change deadline" not in (await ana.send_dm("/inbox")).text
 
 
 async def test_pinned_card_is_reposted_if_it_cannot_be_edited(world: World) -> None:

@@ -7,7 +7,7 @@ import pytest
 from bot.contracts.interactions import Form
 from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World
-from tests.support.scenarios.new_groups import read_memberships
+from tests.support.scenarios.new_groups import activate_group, read_memberships
 
 ROLE_REQUIRED_MESSAGE = "Only @delegates and @ngo can vote in this group."
 
@@ -79,6 +79,7 @@ async def test_role_acquired_after_opening_gives_no_vote(world: World) -> None:
     assert "2 people can vote." in (await ana.send('/group create "Tea" stakeholders:@ngo')).text, "she counts once"
     await ana.send('/poll "First?" "in 1 day"')
     await world.advance(days=2)
+    await activate_group(world)
     await ana.send('/poll "Adopt?"')
     await ana.click("No", on="P-2")
     assert read_turnout((await ben.click("No", on="P-2")).get_post()) == (2, 2)
@@ -98,6 +99,7 @@ async def test_member_without_the_role_is_not_awaited_but_stays_on_the_roll(worl
     await ana.send('/group create "Tea" stakeholders:@ngo')
     await ana.send('/poll "First?" "in 1 day"')
     await world.advance(days=2)
+    await activate_group(world)
     await ana.send('/poll "Adopt?"')
     await ana.click("Yes", on="P-2")
     await world.advance(hours=1)
@@ -114,10 +116,12 @@ async def test_choice_between_two_roles_applies_only_to_later_polls(world: World
     await ana.send('/poll "Adopt?"')
     await only.send("/join delegates", expect="refusal")
     await both.send("/join ngo")
+    await ana.send("/member approve d0")
     assert "(stakeholder group: delegates)" in (await both.click("Yes", on="P-1")).text
     await world.advance(days=8)
+    await activate_group(world)
     await both.send("/join delegates")
-    assert (await read_memberships(world))["d0"].stakeholder == "ngo", "the first poll has closed"
+    assert (await read_memberships(world))["d0"].stakeholder == "ngo", "a move needs approval"
     await ana.send("/member approve d0")
     assert (await read_memberships(world))["d0"].stakeholder == "delegates"
 
@@ -129,6 +133,7 @@ async def test_member_can_vote_under_the_role_held_at_opening(world: World) -> N
     await ana.send('/group create "Tea" stakeholders:"@ngo, @youth"')
     await ana.send('/poll "First?" "in 1 day"')
     await world.advance(days=2)
+    await activate_group(world)
     await ana.send('/poll "Adopt?"')
     await world.advance(hours=1)
     await yan.add_platform_role("@ngo")

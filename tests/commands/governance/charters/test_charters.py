@@ -29,12 +29,14 @@ async def test_new_group_uses_simple_majority(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     shown = (await ben.send("/charter show")).text
     assert "A simple majority is required." in shown
-    assert "A coordinator can change the decision rules until the group’s first poll closes." in shown
+    assert "A coordinator can change the decision rules until the group’s first decision." in shown
     (created,) = await list_audit_facts(world, "group.created")
     assert isinstance(created["charter"], dict)
     assert created["charter"]["preset"] == "majority"
     opened = await ben.send('/poll open "Adopt?" closes:"in 1 hour"')  # Members can open polls.
     assert "non-binding" not in opened.get_post().lower()
+    for voter in (ana, ben):
+        await voter.send("/vote P-1 yes")
     await world.advance(hours=1)
     assert "Changing the decision rules requires a vote of the members." in (await ana.send("/charter show")).text
 
@@ -467,7 +469,7 @@ async def test_only_one_charter_proposal_can_be_open(world: World) -> None:
 async def test_charter_poll_links_to_the_rules_and_shows_its_outcome(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Adopt?"')
-    await world.advance(days=7)
+    await activate_group(world)
     await ana.send("/charter propose consent")
     await ana.send("/poll P-2")
     assert (await ana.click("View these rules")).text.startswith("Consent")

@@ -21,7 +21,7 @@ async def list_reported_acts(actor: Actor) -> list[tuple[str, ...]]:
     [
         ("/member role @ben observer", ("Role changed", "ana", "ben"), "1 role changed"),
         ('/poll cancel P-2 "No."', ("Poll cancelled", "ana", "P-2"), "1 poll cancelled"),
-        ('/poll extend P-2 "in 20 days" "More."', ("Poll extended", "ana", "P-2"), "1 poll extended"),
+        ('/poll extend P-2 "in 20 days" "More."', ("Poll deadline changed", "ana", "P-2"), "1 poll deadline changed"),
         (
             '/action cancel A-1 "No."',
             ("Action item cancelled", "ana", "A-1 (ben)"),

@@ -1,0 +1,27 @@
+"""Who may open a poll that can lead to a decision. Any member can open the others."""
+
+from __future__ import annotations
+
+from bot.domain.polls.methods import VotingMethod
+from bot.errors import CommandError, ErrorCode, FieldError
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.polls.commands.opening import OpenConsensusOrPublicCall
+from storage.polls.polls import Poll
+
+
+def can_propose(ctx: Context) -> bool:
+    """Return whether the caller has the charter's `proposer_role`."""
+    is_facilitator = ctx.membership_or_none is not None and ctx.membership.can_facilitate
+    return is_facilitator or ctx.registry.is_granted_by_group_rules(ctx, OpenConsensusOrPublicCall.path)
+
+
+def require_can_post(ctx: Context, poll: Poll) -> None:
+    """Check that a new poll decides nothing, or that the caller may propose. The refusal offers a quick poll."""
+    if not (poll.is_proposal or poll.is_open_call) or can_propose(ctx):
+        return
+    counted_method = VotingMethod.CHOICE if poll.options else VotingMethod.VOTE
+    name, value = ("binding", "no") if poll.rules.can_be_informal else ("method", counted_method.value)
+    text = Text("Under your decision rules, only a facilitator can post a proposal.")
+    error = FieldError(name, text, ((Text("Post as quick poll"), value),))
+    raise CommandError(text, ErrorCode.NOT_ALLOWED, (error,))
