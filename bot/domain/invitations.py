@@ -28,9 +28,13 @@ class InviteeTopic(StrEnum):
     TURN = "turn"
     REMINDER = "reminder"
     GROUP_NEWS = "group_news"
-    """A draft, time poll or meeting. It joins any email, but causes only the first without a binding poll."""
+    """A draft or a new meeting. It joins any email, but causes only the first without a binding poll."""
+    QUICK_POLL = "quick_poll"
+    """Any poll that is not a proposal."""
+    MEETING_TIME = "meeting_time"
+    """A meeting's time has been chosen by a poll, moved or cancelled."""
     RESULT = "result"
-    """A proposal's result. It joins any email, and causes none."""
+    """The result of a poll that they were sent. That of any other proposal only joins an email."""
 
 
 @frozen
@@ -58,4 +62,6 @@ class EmailAllowance:
         """
         if topic is InviteeTopic.GROUP_NEWS:
             return self.without_new_poll == MAX_EMAILS_WITHOUT_NEW_POLL
-        return topic not in (None, InviteeTopic.RESULT)
+        if topic in (InviteeTopic.QUICK_POLL, InviteeTopic.MEETING_TIME, InviteeTopic.RESULT):
+            return self.without_new_poll > 0  # After that, they join the email of a binding poll.
+        return topic is not None

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from bot.contracts.interactions import UserLocale
-from bot.i18n import LazyText, Text, TextArg, replace_text_args
+from bot.i18n import LazyText, Plural, Text, map_text_args
 from bot.rendering.formatter import format_plain_text
 
 _MIN_TITLE_LENGTH: Final = 20
@@ -14,18 +14,22 @@ _MIN_TITLE_LENGTH: Final = 20
 
 
 def format_one_line(message: LazyText, locale: UserLocale, max_length: int) -> str:
-    """Format a message as one line of at most `max_length` characters.
+    """Format a message as one line of at most `max_length` characters, shortening its titles first."""
+    return truncate_text(format_with_short_titles(message, locale, max_length), max_length)
 
-    The longest piece of user text is truncated first, because the words after it usually give the status.
+
+def format_with_short_titles(message: LazyText, locale: UserLocale, target_length: int) -> str:
+    """Format a message as one line, and truncate its pieces of user text, longest first, until it fits.
+
+    The words around them usually give the status, and are kept even if the line then exceeds `target_length`.
     """
     line = _format_line(message, locale)
-    if len(line) <= max_length:
-        return line
-    longest = max(_iter_user_texts(message), key=len, default="")
-    available = max_length - len(line) + len(longest)
-    if available >= _MIN_TITLE_LENGTH:
-        line = _format_line(_replace_user_text(message, longest, truncate_text(longest, available)), locale)
-    return truncate_text(line, max_length)
+    for title in sorted(_iter_user_texts(message), key=len, reverse=True):
+        if len(line) > target_length:
+            available = max(target_length - len(line) + len(title), _MIN_TITLE_LENGTH)
+            message = _replace_user_text(message, title, truncate_text(title, available))
+            line = _format_line(message, locale)
+    return line
 
 
 def _format_line(message: LazyText, locale: UserLocale) -> str:
@@ -40,20 +44,10 @@ def truncate_text(text: str, max_length: int) -> str:
 def _iter_user_texts(message: object) -> Iterator[str]:
     if isinstance(message, str):
         yield message
-    elif isinstance(message, Text):
+    elif isinstance(message, Text | Plural):
         for value in message.args.values():
             yield from _iter_user_texts(value)
 
 
 def _replace_user_text(message: LazyText, original: str, replacement: str) -> LazyText:
-    if not isinstance(message, Text):
-        return message
-    args: dict[str, TextArg] = {}
-    for name, value in message.args.items():
-        if value == original:
-            args[name] = replacement
-        elif isinstance(value, Text):
-            args[name] = _replace_user_text(value, original, replacement)
-        else:
-            args[name] = value
-    return replace_text_args(message, args)
+    return map_text_args(message, lambda value: replacement if value == original else value)

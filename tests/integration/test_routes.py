@@ -440,7 +440,7 @@ async def test_result_does_not_join_a_confidential_message(tea: ChatAndEmailWorl
     assert "Publish?" not in message.text
 
 
-async def test_result_joins_an_invitees_email_but_causes_none(tea: ChatAndEmailWorld) -> None:
+async def test_result_causes_no_email_to_an_invitee_who_was_not_asked(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "fay", accepts=False)
     await decide_poll(tea)
     await tea.world.advance(days=12)

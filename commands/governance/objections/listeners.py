@@ -31,6 +31,7 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
             return None
         settling.withdraw_objection(ctx, objection)
         return Text("Your objection has been withdrawn.")
+    anonymous.require_not_used_link(ctx)
     anonymous.require_no_anonymous_objection(ctx, poll, participant)
     if objection is not None and objection.state == ObjectionStatus.OVERRULED:
         return Text(

@@ -17,12 +17,18 @@ from bot.i18n import Bold, LazyText, ShortDateTime, Text
 from bot.rendering.phrases import join_lines, prevent_url_autolinking
 from bot.rendering.truncation import truncate_text
 from commands.community.account.commands import ShowInbox
+from commands.community.groups.commands import ShowGroup
 from commands.integrations.email_replies.commands import SubmitEmailReplyFromWeb
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.options import list_custom_options
 from commands.polls.domain.time_slots import is_time_slot
 from commands.polls.views.disclosure import format_inference_warning
-from commands.polls.views.email_votes import format_email_choice, list_email_vote_choices, make_answer_buttons
+from commands.polls.views.email_votes import (
+    format_email_choice,
+    format_reply_warning,
+    list_email_vote_choices,
+    make_answer_buttons,
+)
 from commands.polls.views.labels import format_choice_limit, format_non_binding_notice, format_option, make_vote_button
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -34,6 +40,7 @@ SECRET_BALLOT_NOTICE: Final = Text("This is a secret ballot, so you cannot vote 
 BALLOT_NEEDS_WEB_PAGE_NOTICE: Final = Text(
     "You cannot vote by email, because this ballot needs more than a one-line reply."
 )
+_NOTHING_RECORDED_NOTICE: Final = Text("No vote or objection has been recorded.")
 _INBOX_BUTTON: Final = ButtonRow((button_for(Text("Open my inbox"), ShowInbox),))
 _WORD: Final = re.compile(r"[\u2e80-\u9fff]{1,2}|[^\s\u2e80-\u9fff]{1,40}")
 _NAMED_LINK: Final = re.compile(r"\[([^\[\]]*)\]\(([^\s()]*)\)")
@@ -177,6 +184,12 @@ def render_unclear_vote_response(poll: Poll, text: str) -> Reply:
     wrote = Text("You wrote: “{text}”", text=_make_excerpt(text))
     if not text.strip():
         wrote = Text("No vote was found in your email.")
+    if warning := format_reply_warning(poll):
+        deadline = Text("You can agree or object until {closes}.", closes=ShortDateTime(poll.closes_at))
+        subject = Text("Your reply was not counted: {question}", question=poll.question)
+        return _render_form_prompt(
+            subject, join_lines(wrote, warning, deadline), Text("Agree or object"), poll, text=text
+        )
     message = join_lines(wrote, Text("Your vote has not been counted yet."))
     return _render_form_prompt(Text("Confirm your vote"), message, Text("Read and vote"), poll, text=text)
 
@@ -252,10 +265,20 @@ def render_poll_ended_response(poll: Poll, outcome: LazyText | None) -> Reply:
 
 def render_no_single_poll_response() -> Reply:
     """Render the response to a reply whose email contained several polls, or none."""
-    message = join_lines(
-        Text("Convenor could not tell which poll your reply refers to."), Text("No vote has been counted.")
-    )
+    message = join_lines(Text("Convenor could not tell which poll your reply refers to."), _NOTHING_RECORDED_NOTICE)
     return Reply.from_parts(Heading(Text("Please respond on the web page")), message, _INBOX_BUTTON)
+
+
+def render_invitation_unanswered(group: GroupProfile, poll: Poll | None) -> Reply:
+    """Render the response to a reply that may be about an invitation. Its page begins with the invitation."""
+    message = join_lines(
+        Text("Your reply has neither accepted nor declined the invitation."),
+        _NOTHING_RECORDED_NOTICE if poll else None,
+        format_reply_warning(poll) if poll else None,
+        Text("To take part, use the link. To decline, reply with the word “stop”."),
+    )
+    button = button_for(Text("Read and respond"), partial(ShowPoll, poll=poll) if poll else ShowGroup, group.id)
+    return Reply.from_parts(Heading(Text("Please respond on the web page")), message, ButtonRow((button,)))
 
 
 def render_email_revoked() -> Reply:

@@ -6,6 +6,7 @@ from bot.blocks import Button
 from bot.domain.polls.choices import names_option, parse_option_key
 from bot.i18n import LazyText, Text
 from commands.polls.domain.ballots import list_choices
+from commands.polls.domain.consensus import is_silence_agreement
 from commands.polls.domain.email_votes import list_email_choices
 from commands.polls.views import labels
 from commands.polls.views.vote_controls import BALLOT_FORM_PROMPTS
@@ -61,3 +62,14 @@ def format_email_choice(poll: Poll, choice: str) -> LazyText:
             option=labels.format_choice(poll.options, choice),
         )
     return labels.format_choice(poll.options, choice)
+
+
+def format_reply_warning(poll: Poll) -> LazyText | None:
+    """Warn that a reply cannot object, if the poll can pass without its author.
+
+    Args:
+        poll: The poll.
+    """
+    if poll.is_record:
+        return Text("An email reply cannot dispute it: use the link.")
+    return Text("An email reply cannot object: use the link.") if is_silence_agreement(poll) else None

@@ -121,11 +121,12 @@ async def test_forged_comment_is_marked_unconfirmed_and_kept_separate(mailbox: R
 
 
 async def test_forged_vote_does_not_reveal_who_has_voted(mailbox: ReplyMailbox) -> None:
-    ana, mailing_list, post, invitation = await set_up_list_poll(mailbox)
-    thread = {"In_Reply_To": "<lunch@colleague.example>", "References": str(invitation["Message-ID"])}
-    await mailbox.send_reply(invitation, "Yes", **thread)
+    ana, mailing_list, post, _ = await set_up_list_poll(mailbox)
+    reminder = (await collect_emails(mailbox.site, days=4))[KAJA]
+    thread = {"In_Reply_To": "<lunch@colleague.example>", "References": str(reminder["Message-ID"])}
+    await mailbox.send_reply(reminder, "Yes", **thread)
     assert (await mailbox.wait_for_email())["Subject"] == "Confirm your vote", "she answers a colleague"
-    await mailbox.send_reply(invitation, "Yes")
+    await mailbox.send_reply(reminder, "Yes")
     assert (await mailbox.wait_for_email())["Subject"] == "Vote recorded: yes"
     await mailing_list.send_post(KAJA_SENDER, "+1", post)
     await mailbox.wait_for_mailbox()
@@ -224,6 +225,44 @@ async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
     assert [email["To"] for email in site.mail_server.take_emails()] == [KAJA, KAJA], "she is told each time"
     assert (await other.get("/inbox")).status == 403
     assert not other.http.cookie_jar
+
+
+@pytest.mark.small
+@pytest.mark.parametrize("has_objected", [False, True])
+async def test_used_link_cannot_object_and_offers_a_new_one(site: Site, *, has_objected: bool) -> None:
+    ana = await create_web_group(site, is_public=False)
+    await ana.send('/consensus "Meet monthly?" closes:"in 7 days"')
+    link = get_email_link((await send_invitations(site, ana))[1][KAJA])
+    kaja, phone = site.make_client(), site.make_client()
+    await kaja.click("Accept invitation", await kaja.get(link))
+    if has_objected:
+        form = await kaja.get(f"{link}?choice=object")
+        await kaja.click("Post objection", form, **{"f-text": "Too often.", "f-attribution": "member"})
+    site.mail_server.take_emails()
+    log = (await ana.send("/audit show")).text
+
+    text = "Mondays are bad for the islands."
+    action, ballot = (await phone.get(link)).get_submission("Agree", **{"f-reason": text})
+    vote = await phone.post(
+        action, {name: value.replace("agree", "object") for name, value in ballot.items()}, expect="refusal"
+    )
+    form = await phone.get(f"{link}?choice=object")
+    offer = await phone.click("Post objection", form, expect="refusal", **{"f-text": text, "f-attribution": "member"})
+    for page in (vote, offer):
+        assert "You need a new link to object" in page.visible_text
+        assert f'name="text" value="{text}"' in page.text
+    assert (await ana.send("/audit show")).text == log
+
+    await phone.click("Email me a link", offer, mail=KAJA)
+    (email,) = site.mail_server.take_emails()
+    form = await phone.get(get_email_link(email))
+    assert f"{text}</textarea>" in form.text
+    assert re.search(r'value="member"[^>]* (checked|selected)', form.text), "she stays anonymous"
+    await phone.click("Post objection", form, **{"f-text": text, "f-attribution": "member"})
+    assert text in (await ana.send("/inbox")).text
+    assert [email["Subject"] for email in site.mail_server.take_emails()] == [
+        "Your objection was recorded: Meet monthly?"
+    ]
 
 
 async def test_daily_email_links_are_limited_in_scope(site: Site) -> None:

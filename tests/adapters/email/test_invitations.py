@@ -82,6 +82,7 @@ async def test_poll_in_the_invitation_is_repeated_only_before_its_deadline(site:
     assert not await collect_emails(site, days=5)
     reminded = await collect_emails(site, days=1, hours=1)
     assert reminded[KAJA]["Subject"] == "Vote by Tue 8 Dec in “Harmattan”"
+    assert "View result" in get_email_text((await collect_emails(site, days=3))[KAJA])
     assert not await collect_emails(site, days=40)
 
 

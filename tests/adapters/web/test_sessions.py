@@ -14,7 +14,14 @@ from bot.rendering.plain_text import render_plain_reply
 from storage import audit
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.harness import Actor
-from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll, send_invitations
+from tests.support.scenarios.invitations import (
+    HLA,
+    KAJA,
+    collect_emails,
+    open_draft_poll,
+    send_invitations,
+    send_poll_to_invitees,
+)
 from tests.support.scenarios.linked_accounts import request_link_code
 from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.offices import (
@@ -631,8 +638,7 @@ async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(
     async with open_reply_mailbox(pooled_database_url) as reply_mailbox:
         site = reply_mailbox.site
         ana = await create_web_group(reply_mailbox.site, is_public=False)
-        await open_draft_poll(reply_mailbox.site)
-        _, emails = await send_invitations(site, ana)
+        emails = await send_poll_to_invitees(site, ana)
         await reply_mailbox.send_reply(emails[KAJA], "yes")
         assert (await reply_mailbox.wait_for_email())["Subject"] == "Vote recorded: yes"
         assert (await (await sign_in(site, get_email_link(emails[KAJA]))).get("/inbox")).status == 200

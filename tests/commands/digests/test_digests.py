@@ -355,7 +355,7 @@ async def test_notices_do_not_need_the_reader(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/member role @ben facilitator")
     await ana.send("/member add @zoe")
-    for reader, notice in ((ben, "Your role in Tea"), (world.get_actor("zoe"), "ana has added you")):
+    for reader, notice in ((ben, "Your role in Tea"), (world.get_actor("zoe"), "Welcome to Tea")):
         assert f"Nothing needs you\n{notice}" in (await reader.send("/inbox")).text
         assert "Needs you" not in (await reader.send("/digest show")).text
 

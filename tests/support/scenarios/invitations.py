@@ -28,6 +28,13 @@ async def send_invitations(
     return result, await collect_emails(site)
 
 
+async def send_poll_to_invitees(site: Site, ana: Actor) -> dict[str, EmailMessage]:
+    """Invite members and then open a poll. Return the next day's emails, which take votes by reply."""
+    await send_invitations(site, ana)
+    await open_draft_poll(site)
+    return await collect_emails(site, days=1)
+
+
 async def collect_emails(site: Site, **duration: float) -> dict[str, EmailMessage]:
     """Advance the clock, by one minute unless specified, and return the new emails by recipient."""
     await site.world.advance(**duration or {"minutes": 1})

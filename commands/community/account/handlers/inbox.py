@@ -12,7 +12,7 @@ from bot.framework import hooks
 from bot.framework.buttons import make_cancel_button, make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.drafts import find_last_change
-from bot.framework.inbox import InboxItem, Rank
+from bot.framework.inbox import InboxItem
 from bot.framework.permissions import list_allowed_actions, list_allowed_create_menu_items
 from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
@@ -61,7 +61,7 @@ def _render_home(
 ) -> Reply:
     overviews = {}
     create_buttons: dict[str, Button] = {}
-    items = [item for item in items if item.policy.rank is not Rank.RESULT]  # Each group lists its decisions.
+    items = [item for item in items if not item.policy.is_result]  # Each group lists its decisions.
     for group_id in [group.group_id for group in own_groups if group.is_active][:MAX_EXPANDED_GROUPS]:
         member = ctx.for_group(people.load_caller_info(ctx.tx, ctx.account, ctx.request.channel, group_id))
         shown_ids = {item.short_id for item in items[: inbox.PAGE_SIZE] if item.group_id == group_id}

@@ -13,7 +13,7 @@ from bot.contracts.interactions import MessageContent
 from bot.domain.delivery_log import DeliveryReason
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
-from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem, Privacy
+from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem, Privacy, Rank
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Text, join_and, to_text
 from bot.rendering.phrases import join_lines
@@ -39,6 +39,8 @@ class _Row:
     button: Button | None = None
     sort_key: tuple[float, ...] = field(default=(math.inf,), compare=False)
     """Labels come last, because their place must not tell what they stand for."""
+    greeting: LazyText | None = None
+    """What precedes the names and the text in a welcome."""
 
 
 def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -78,10 +80,11 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
     blocks = to_blocks(_render_section(rows, names) for names, rows in sections.items())
     # Discord alerts with this text alone, so it must name every item. It appends the names that are missing.
     lines = [block.text for block in blocks if isinstance(block, Paragraph)]
+    first = next(iter(accounts))
     return MessageContent(
         (*blocks, ButtonRow((button_for(Text("My inbox"), ShowInbox, group.id), mentions.OPT_IN_BUTTON))),
         group.locale,
-        notification_text=join_lines(*lines) if len(lines) > 1 else next(iter(accounts)).text,
+        notification_text=join_lines(*lines) if len(lines) > 1 else first.greeting or first.text,
         notified_role_ids=audience.role_ids,
         mentioned_notification_keys=frozenset(keys),
     )
@@ -97,12 +100,20 @@ def _make_row(tx: UnitOfWork, entry: Notification, item: InboxItem) -> _Row:
     button = (
         replace(item.open_button, style=ButtonStyle.PLAIN, screen_reader_context=None) if item.open_button else None
     )
+    if item.policy.rank is Rank.WELCOME and item.news:
+        return _Row(item.news, button, (-math.inf,), greeting=item.title)
     return _Row(join_lines(Bold(item.title), item.summary), button, item.sort_key)
 
 
 def _render_section(rows: Sequence[_Row], accounts: Sequence[AccountRef]) -> Iterator[Part]:
     """Render the rows for the same people, whose names follow the last."""
     for row in rows:
-        yield join_lines(row.text, join_and(*accounts) if accounts and row is rows[-1] else None)
+        if row.greeting and accounts:
+            yield Text(
+                "{welcome}, {names}. {text}", welcome=Bold(row.greeting), names=join_and(*accounts), text=row.text
+            )
+        else:
+            names = join_and(*accounts) if accounts and row is rows[-1] else None
+            yield join_lines(Bold(row.greeting) if row.greeting else None, row.text, names)
         yield ButtonRow((row.button,), is_beside_text=True)
     yield Divider()

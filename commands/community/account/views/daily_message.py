@@ -9,13 +9,33 @@ from bot.blocks import Block, ButtonRow, Divider, Footnote, Heading, Paragraph, 
 from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem, Rank
 from bot.i18n import Text, verbatim_text
+from bot.rendering.button_limit import fit_buttons
 from bot.rendering.phrases import format_inbox_title
 from commands.community.account.commands import UpdatePersonalSettings
+
+_SETTINGS_BUTTON = button_for(Text("Settings"), UpdatePersonalSettings)
 
 
 def is_vote(item: InboxItem) -> bool:
     """Return whether an item asks for a vote."""
-    return item.policy.rank in (Rank.AMENDMENT, Rank.LAST_CALL, Rank.VOTE, Rank.TIME_POLL)
+    return item.policy.rank in (Rank.AMENDMENT, Rank.LAST_CALL, Rank.VOTE, Rank.QUICK_POLL, Rank.TIME_POLL)
+
+
+def find_welcome(items: Sequence[InboxItem | Paragraph]) -> InboxItem | None:
+    """Return the welcome with which a message begins, if it has one."""
+    return next((item for item in items if isinstance(item, InboxItem) and item.policy.rank is Rank.WELCOME), None)
+
+
+def render_welcome(welcome: InboxItem | None) -> tuple[Block, ...]:
+    """Render the beginning of a new member's message, without its buttons."""
+    return to_blocks([Heading(welcome.title), welcome.news, welcome.note]) if welcome else ()
+
+
+def render_chat_welcome(welcome: InboxItem, items: Sequence[InboxItem | Paragraph], now: datetime) -> tuple[Block, ...]:
+    """Render a welcome for a chat, with a row for each other item."""
+    rows = _render_rows([item for item in items if item is not welcome], now)
+    body = to_blocks([render_welcome(welcome), Divider() if rows else None, rows])
+    return fit_buttons(body, (ButtonRow((*welcome.buttons, _SETTINGS_BUTTON)),))
 
 
 def render_chat_message(items: Sequence[InboxItem | Paragraph], now: datetime) -> tuple[Block, ...]:
@@ -49,13 +69,15 @@ def _render_rows(items: Sequence[InboxItem | Paragraph], now: datetime) -> tuple
 def render_first_message_footer(group_name: str | None) -> tuple[Block, ...]:
     """Render the end of a person's first chat message. `group_name` is None if they have several groups."""
     name = Footnote(verbatim_text(group_name)) if group_name else None
-    return to_blocks((name, ButtonRow((button_for(Text("Settings"), UpdatePersonalSettings),))))
+    return to_blocks((name, ButtonRow((_SETTINGS_BUTTON,))))
 
 
 def render_email_message(items: Sequence[InboxItem], now: datetime) -> tuple[Block, ...]:
     """Render the daily message for an email: a single item in full, or a row for each."""
     if len(items) == 1:
         return _render_email_item(items[0], now)
+    if welcome := find_welcome(items):
+        return *render_welcome(welcome), *(item.to_list_item(now) for item in items if item is not welcome)
     rows = [item.to_list_item(now) for item in items if not item.is_informational]
     notices = render_email_notices([item for item in items if item.is_informational], now)
     return (Heading(format_inbox_title(len(rows))), *rows, *notices) if rows else notices

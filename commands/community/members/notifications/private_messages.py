@@ -75,7 +75,8 @@ def _load_email_part(
     tx = context.tx
     group = people.get_group(tx, member.group_id)
     inviter = memberships.find_inviter(tx, member.group_id, member)
-    poll_key = next((item.key for item in items if item.policy.invitee_topic is InviteeTopic.BINDING_POLL), None)
+    poll_topics = InviteeTopic.BINDING_POLL, InviteeTopic.QUICK_POLL
+    poll_key = next((item.key for item in items if item.policy.invitee_topic in poll_topics), None)
     return EmailPart(
         group=group,
         member=member,

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 
 from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import Suggestion
-from bot.errors import CommandError
+from bot.errors import CommandError, ErrorCode
 from bot.i18n import LazyText, Text
 from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
@@ -148,6 +148,15 @@ def is_callers_anonymous_objection(
         command.objection.is_anonymous
         and find_author_participant_number(ctx, command.objection) == ctx.membership.participant_number
     )
+
+
+def require_not_used_link(ctx: Context) -> None:
+    """Check that an objector has more than a used link, which may have been forwarded.
+
+    Each member objects only once, so the attempt would show whether the link's owner has objected anonymously.
+    """
+    if ctx.auth_level is AuthLevel.LINK:
+        raise CommandError(Text("You need a new link to object"), ErrorCode.NEW_LINK_REQUIRED)
 
 
 def require_no_anonymous_objection(ctx: Context, poll: Poll, participant: ParticipantNumber) -> None:

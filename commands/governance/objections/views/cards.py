@@ -252,6 +252,7 @@ def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxIte
         verbatim_text(parent.question),
         (show,),
         lead=_format_response_deadline(parent),
+        subject_lead=Text("Respond to objections"),
         news=Plural("{n} objection is awaiting a response.", "{n} objections are awaiting a response.", n=count),
         open_button=show,
         key=f"{parent.key} objections",
@@ -280,7 +281,10 @@ def render_response_request(objection: Objection) -> InboxItem:
         )
     ways_forward = () if objection.is_comment else list_ways_forward(objection.poll)
     buttons = ways_forward or (make_details_button(objection.poll),)
-    return _make_inbox_item(objection, lead, news, respond, *buttons, quote=objection.text)
+    return replace(
+        _make_inbox_item(objection, lead, news, respond, *buttons, quote=objection.text),
+        subject_lead=Text("Respond to a comment") if objection.is_comment else Text("Respond to an objection"),
+    )
 
 
 def render_emailed_comment_response_request(comment: Objection, *, can_escalate: bool) -> InboxItem:

@@ -164,7 +164,7 @@ async def test_coordinator_can_add_members(world: World) -> None:
         "Added: cleo and dan (government) · Already members: ben"
     )
     await ana.send("/member add @eve")  # They can choose a stakeholder group themselves.
-    assert "ana has added you to Tea WG" in (await world.get_actor("cleo").send_dm("/inbox")).text
+    assert "Welcome to Tea WG" in (await world.get_actor("cleo").send_dm("/inbox")).text
 
 
 async def test_invalid_member_commands_change_nothing(world: World) -> None:
