@@ -225,6 +225,7 @@ class PollAudit(AuditKind):
     VOTERS_MERGED = "poll.voters_merged"
     RECOUNTED = "poll.recounted"
     RECUSED = "poll.recused"
+    RECUSAL_WITHDRAWN = "poll.recusal_withdrawn"
     STAKEHOLDER_CHANGED = "poll.stakeholder_changed"
     VOTER_DEPARTED = "poll.voter_departed"
     VOTER_RETURNED = "poll.voter_returned"

@@ -76,6 +76,7 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         lambda n: Plural("{n} poll recounted", "{n} polls recounted", n=n),
         visibility=AuditVisibility.PUBLIC,
     ),
+    PollAudit.RECUSAL_WITHDRAWN: OrdinaryAct(Text("Recusal withdrawn")),
     PollAudit.RECUSED: OrdinaryAct(Text("Member recused from a poll")),
     PollAudit.STAKEHOLDER_CHANGED: OrdinaryAct(Text("Voter’s stakeholder group changed during a poll")),
     PollAudit.VOTER_DEPARTED: OrdinaryAct(Text("Member left during a poll")),

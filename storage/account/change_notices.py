@@ -40,7 +40,7 @@ class ChangeNotice(Model, table=True):
         Text("notifications of changes that affect you"), foreign_key="person.id", primary_key=True, sa_type=sa.Integer
     )
     entity_key: RetainedText = Field(primary_key=True, index=True)
-    """The key under which the planner knows it, made of `group_id` and `seq`."""
+    """The key under which the planner knows it: `group_id` and `seq`, or the subject of an announcement."""
     group_id: int = Field(foreign_key="group.id", index=True)
     seq: int
     title: str = personal_column()
@@ -65,6 +65,11 @@ class ChangeNotice(Model, table=True):
     )
     reason: ClassVar[str]
     """What the actor wrote about the change, if anything."""
+
+    @property
+    def is_announcement(self) -> bool:
+        """Whether it repeats a channel's announcement, which can cover further audit entries."""
+        return self.entity_key.count("/") > 1
 
     @property
     def actor_name(self) -> str:
@@ -109,12 +114,14 @@ def add_change_notice(
     speed: Speed = Speed.DAILY,
     deadline: datetime | None = None,
     includes_caller: bool = False,
+    announcement: str | None = None,
 ) -> None:
     """Store a notice of the audit entry `seq` for each person, by default except the caller.
 
     Notification planning is scheduled for them. `headline` says what the change means for them, where the audit
     log's wording does not. It must name nobody, because it is not erased with a person. Make it with
     `reply_json.serialize_text`. A notice does not wait for a daily message that is too close to its `deadline`.
+    `announcement` is the subject of a channel's announcement, whose lines the notice shows instead.
     """
     others = sorted({person_id for person_id in person_ids if includes_caller or person_id != ctx.person.id})
     if not others:
@@ -127,7 +134,7 @@ def add_change_notice(
     )
     session.exec(delete(ChangeNotice).where(*expired))
     notice = {
-        "entity_key": f"{group_id}/{seq}",
+        "entity_key": announcement or f"{group_id}/{seq}",
         "group_id": group_id,
         "seq": seq,
         "title": title,
@@ -143,6 +150,11 @@ def add_change_notice(
         params=[{"person_id": person_id, **notice} for person_id in others],
     )
     delivery_log.schedule_bulk_notification_planning(session, others, ctx.now)
+
+
+def replace_announcement(session: Session, old_subject: str, subject: str) -> None:
+    """Make the notices of an announcement show a longer one."""
+    session.exec(update(ChangeNotice).where(col(ChangeNotice.entity_key) == old_subject).values(entity_key=subject))
 
 
 def retract_change_notice(session: Session, group_id: int, seq: int, now: datetime) -> None:

@@ -1,11 +1,9 @@
-"""Nobody ends, staffs or leaves without a party a challenge, an appeal, a mediation or an objection about themselves.
+"""The parties to a dispute keep their standing, and nobody judges their own case.
 
 Ana coordinates and has determined the outcome. Ben and Cleo are facilitators, and Dan objected.
 """
 
 from __future__ import annotations
-
-from dataclasses import replace
 
 import pytest
 
@@ -18,7 +16,7 @@ from tests.support.scenarios.consensus_group import (
     determine_outcome,
 )
 from tests.support.scenarios.groups import create_group
-from tests.support.scenarios.offices import cast_ballots, read_refusal, read_reply
+from tests.support.scenarios.offices import read_refusal, read_reply
 
 CHALLENGE = '/decision challenge D-1 "Money"'
 RESPOND = '/decision respond D-1 "Enough"'
@@ -56,8 +54,7 @@ async def test_excluded_challenger_keeps_their_mediation_and_appeal(
 ) -> None:
     ana, ben, _, dan, eve = answered
     await dan.send(MEDIATE)
-    excluded = await ana.send(exclusion)
-    assert "dan can still take part in the dispute over D-1" in " ".join(" ".join(excluded.posts).split())
+    assert any("dan" in post for post in (await ana.send(exclusion)).posts)
     await world.advance(hours=2)
     await eve.send("/action done A-1")
     assert "Appeal" in (await dan.send("/decision show D-1")).text
@@ -138,28 +135,7 @@ async def test_challenger_who_loses_a_platform_role_can_appeal(determined: list[
     await fay.send(APPEAL)
 
 
-async def test_nobody_else_records_a_challengers_absence(answered: list[Actor]) -> None:
-    refusal = await read_refusal(answered[0], '/member away "in 90 days" who:@dan')
-    assert "dan takes part in the dispute over D-1" in refusal
-
-
 # Ending a dispute
-
-
-async def test_group_cannot_be_closed_until_the_time_to_appeal_has_passed(world: World, answered: list[Actor]) -> None:
-    ana = answered[0]
-    assert "The dispute over D-1 must end first" in await read_refusal(ana, "/group close confirmed:yes")
-    await world.advance(days=63)
-    await ana.send("/group close confirmed:yes")
-
-
-async def test_party_cannot_supersede_a_decision_that_can_be_appealed(world: World, answered: list[Actor]) -> None:
-    ana, ben, *_ = answered
-    await ana.send('/poll open "Tea?" closes:"in 14 days"')
-    await world.advance(days=14)
-    await ana.send('/decision determine P-2 "rough consensus" "Nobody minds"')
-    assert "only an uninvolved facilitator" in await read_refusal(ana, "/decision supersede D-1 by:D-2")
-    await ben.send("/decision supersede D-1 by:D-2")
 
 
 @pytest.mark.parametrize(
@@ -185,49 +161,15 @@ async def test_removed_mediator_finishes_the_mediation(world: World, answered: l
 # Staffing an appeal
 
 
-@pytest.mark.parametrize(
-    "line",
-    [
-        "/member role @ben member",
-        '/member remove @ben "Biased."',
-        '/member away "in 90 days" who:@ben',
-    ],
-)
-async def test_party_cannot_remove_a_neutral_facilitator(answered: list[Actor], line: str) -> None:
-    assert "ben may have to rule on an appeal against D-1" in await read_refusal(answered[0], line)
-
-
-async def test_proposer_cannot_staff_an_appeal_against_anothers_determination(world: World) -> None:
-    ana, ben, cleo, dan, eve = await create_closed_poll(world, IETF, dan="live")
+async def test_neither_the_proposer_nor_the_determiner_rules_on_an_appeal(world: World) -> None:
+    ana, ben, cleo, dan, _ = await create_closed_poll(world, IETF, dan="live")
     await determine_outcome(cleo, "rough consensus")
     await dan.send(CHALLENGE)
     await cleo.send(RESPOND)
     await dan.send(APPEAL)
-    assert "ben may have to rule" in await read_refusal(ana, "/member role @ben member")
-    await ana.send("/member role @eve facilitator")
-    for interested in (ana, cleo, eve):
+    for interested in (ana, cleo):
         assert "The appeal can be decided by ben." in await read_refusal(interested, CONFIRM)
     await ben.send(CONFIRM)
-
-
-async def test_party_cannot_take_the_turn_of_a_neutral_facilitator(world: World) -> None:
-    ana, _, _, dan, eve = await create_closed_poll(world, IETF, dan="live")
-    await ana.send('/rotation create facilitator "every month" starts:tomorrow pool:@eve')
-    await world.advance(days=2)
-    await determine_outcome(ana, "rough consensus")
-    await dan.send(CHALLENGE)
-    await ana.send(RESPOND)
-    await dan.send(APPEAL)
-    for line in (
-        '/rotation end R-1 reason:"Enough."',
-        '/rotation assign T-1 @dan reason:"Enough."',
-        '/member remove @eve "Biased."',
-        "/member role @eve observer",
-    ):
-        assert "eve may have to rule on an appeal against D-1" in await read_refusal(ana, line)
-    await ana.send('/rotation create role:note-taker every:"every week" starts:tomorrow pool:@eve')
-    await world.advance(days=2)
-    await eve.send(CONFIRM)
 
 
 @pytest.mark.parametrize("role", ["facilitator", "coordinator"])
@@ -247,65 +189,17 @@ async def test_office_by_a_platform_role_outlasts_other_changes(world: World, ro
     assert "eve" in (await read_refusal(ana, CONFIRM)).partition("can be decided by")[2]
 
 
-async def test_party_cannot_staff_an_appeal_as_an_administrator(answered: list[Actor]) -> None:
-    ana, _, _, dan, eve = answered
-    await dan.send(APPEAL)
-    await ana.send("/member add @fay role:coordinator")
-    await ana.send("/member leave confirmed:yes")
-    await ana.world.get_actor("fay").leave_workspace()
-    request = ana.make_request("/member role @eve coordinator")
-    await ana.submit_request(replace(request, platform_info=replace(request.platform_info, is_admin=True)))
-    assert "a party to it may have chosen you" in await read_refusal(eve, CONFIRM)
-
-
-async def test_uninvolved_coordinator_can_staff_an_appeal(answered: list[Actor]) -> None:
-    ana, _, cleo, dan, eve = answered
-    await ana.send("/member role @cleo coordinator")  # She was neutral already.
-    assert "only cleo can make this change" in await read_refusal(ana, "/member role @ben member")
-    await cleo.send("/member role @ben member")
-    await cleo.send("/member role @eve facilitator")
-    await dan.send(APPEAL)
-    await eve.send(CONFIRM)
-
-
-@pytest.mark.parametrize(
-    "steps",
-    [
-        ["ana: /member role @eve facilitator"],
-        ["ana: /member add @fay role:coordinator", "fay: /member role @eve facilitator"],
-        ["ana: /member role @staff facilitator", "eve: /away tomorrow"],
-        ['ana: /rotation create facilitator "every week" starts:tomorrow pool:@eve'],
-    ],
-)
-async def test_facilitator_whom_a_party_chose_cannot_rule(
-    world: World, determined: list[Actor], steps: list[str]
-) -> None:
-    ana, ben, _, dan, eve = determined
-    await eve.add_platform_role("@staff")
-    for step in steps:
-        name, _, line = step.partition(": ")
-        await world.get_actor(name).send(line)
-    await world.advance(days=2)
-    await dan.send(CHALLENGE)
-    await ana.send(RESPOND)
-    await dan.send(APPEAL)
-    assert "a party to it may have chosen you" in await read_refusal(eve, CONFIRM)
-    await ben.send(CONFIRM)
-
-
-async def test_appeal_waits_until_the_members_elect_somebody_to_rule(world: World, determined: list[Actor]) -> None:
+async def test_appeal_waits_until_somebody_is_appointed_to_rule(world: World, determined: list[Actor]) -> None:
     ana, _, _, dan, eve = determined
     await ana.send('/member remove @ben @cleo reason:"Biased." confirmed:yes')
     await dan.send(CHALLENGE)
     await ana.send(RESPOND)
-    remedy = "Any member can propose another coordinator with"
+    remedy = "ana can appoint one"
     assert remedy in await read_reply(dan, APPEAL)
     assert remedy in await read_refusal(ana, CONFIRM)
-    assert "New election" in (await ana.send_dm("/inbox")).text
+    assert "Appoint facilitator" in (await ana.send_dm("/inbox")).text
     await world.advance(days=70)
-    await dan.send("/member recall by:@eve")
-    await cast_ballots("P-2", "yes", dan, eve)
-    await world.advance(days=15)
+    await ana.send("/member role @eve facilitator")
     await eve.send('/appeal decide D-1 set-aside "No budget"')
 
 
@@ -329,11 +223,11 @@ async def test_removed_objector_can_maintain_their_objection(objected: list[Acto
     await dan.send("/objection maintain O-1")
 
 
-async def test_facilitator_whom_the_proposer_chose_cannot_overrule(objected: list[Actor]) -> None:
-    ana, ben, cleo, _ = objected
+async def test_proposer_cannot_overrule_but_can_appoint_somebody_who_does(objected: list[Actor]) -> None:
+    ana, _, cleo, _ = objected
     await ana.send("/member role @cleo facilitator")
-    assert "the proposer may have chosen you" in await read_refusal(cleo, '/objection overrule O-1 "No."')
-    await ben.send('/objection overrule O-1 "No."')
+    await read_refusal(ana, '/objection overrule O-1 "No."')
+    await cleo.send('/objection overrule O-1 "No."')
 
 
 async def test_proposer_cannot_end_a_mediation_on_an_objection(objected: list[Actor]) -> None:

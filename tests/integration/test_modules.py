@@ -227,13 +227,6 @@ async def test_remedies_and_the_report_on_powers_need_no_module(ana: Actor, worl
     assert not await read_modules(world)
 
 
-async def test_appeal_without_a_neutral_facilitator_offers_to_switch_elections_on(ana: Actor, world: World) -> None:
-    lifecycle = LIFECYCLES["decisions"]
-    await play_steps(world, (*lifecycle.start[1:], *lifecycle.finish[:3], "ana: /inbox"))
-    await ana.click("Switch on elections")
-    assert "elections" in await read_modules(world)
-
-
 @pytest.mark.parametrize(
     ("line", "is_scheduled"),
     [

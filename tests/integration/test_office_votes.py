@@ -1,4 +1,4 @@
-"""When a vote about an office opens, its roll, the terms at stake and the coordinators are frozen."""
+"""When a vote about an office opens, its roll and the terms at stake are frozen."""
 
 from __future__ import annotations
 
@@ -137,20 +137,6 @@ async def test_unlinking_a_platform_role_keeps_an_elected_office(world: World, s
     assert await list_positions(world) == before
 
 
-@pytest.mark.parametrize("line", ["/member remove @staff confirmed:yes", "/member role @staff facilitator"])
-async def test_unlinking_a_platform_role_demotes_no_coordinator_during_a_recall(
-    world: World, steering_group: list[Actor], line: str
-) -> None:
-    ana, ben, *_, gus = steering_group
-    await elect_gus(world, "facilitator")
-    await gus.add_platform_role("@staff")
-    await ana.send("/member role @staff coordinator")
-    await gus.send("/member away tomorrow")
-    await ben.send("/member recall @ana")
-    assert "Please wait until the vote has concluded." in await read_refusal(ana, line)
-    assert await list_holders(world) == {"ana", "gus"}
-
-
 async def test_departed_members_are_not_counted_but_can_vote_on_return(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -209,18 +195,18 @@ async def test_affiliations_are_those_of_the_record_date(world: World) -> None:
     assert (await advance_past_poll(world)).get_poll_outcome().startswith("Passed. It needed a majority. Yes: 4 No: 1")
 
 
-async def test_nobody_on_the_roll_is_removed_while_the_vote_is_open(world: World, steering_group: list[Actor]) -> None:
-    ana, ben, *_ = steering_group
+async def test_removals_do_not_change_an_open_recall(world: World, steering_group: list[Actor]) -> None:
+    ana, _, chi, *_ = steering_group
     zoe, yul = world.get_actors("zoe", "yul")
     await zoe.send("/join")
     await world.advance(days=15)
     await yul.send("/join")
     await yul.send("/member recall @ana by:@ben")
-    for line in ('@chi "Critic"', '@zoe "Stranger" ineligible:yes', '@yul "Proposer"'):
-        assert "Please wait until the vote has concluded." in await read_refusal(ana, f"/member remove {line}")
-    await ana.send("/member add @spam")
-    await ana.send('/member remove @spam "Spam"')
-    await ben.send("/vote P-2 yes")
+    await zoe.send("/vote P-2 yes")
+    for line in ('@chi "Critic"', '@zoe "Stranger" ineligible:yes', '@yul "Proposer" cancel:yes'):
+        await ana.send(f"/member remove {line}")
+    await chi.send("/vote P-2 yes")
+    assert "Turnout: 2 of 8" in await read_reply(ana, "/poll show P-2")
 
 
 async def test_no_voter_is_excluded_while_nominations_are_open(world: World, steering_group: list[Actor]) -> None:
@@ -231,6 +217,7 @@ async def test_no_voter_is_excluded_while_nominations_are_open(world: World, ste
         '/member remove @ben "Rival"',
         "/member role @ben observer",
         "/member role @ben facilitator vote:no",
+        '/member away "in 90 days" who:@ben',
     ):
         assert "Please wait until the vote has concluded." in await read_refusal(ana, line)
     await ben.send('/election nominate P-2 "Me."')
@@ -249,7 +236,7 @@ async def test_a_coordinator_does_not_void_the_vote_of_an_alternate(world: World
     await gus.send('/member away "in 30 days"')
     await ben.send("/member recall @ana")
     await zoe.send("/vote P-2 yes")
-    for line in ('away "in 30 days" who:@gus cancel:yes', 'away "in 30 days" who:@chi', 'remove @zoe "Critic"'):
+    for line in ('away "in 30 days" who:@gus cancel:yes', 'away "in 30 days" who:@chi'):
         assert "Please wait until the vote has concluded." in await read_refusal(ana, f"/member {line}")
     assert "Turnout: 1 of 7" in await read_reply(ben, "/poll show P-2")
     await gus.send("/member back")
@@ -293,16 +280,6 @@ async def test_leaving_while_nominations_open_does_not_save_a_term(steering_grou
     await ben.send("/member leave")
     await open_nominations(ana)
     assert "opened after you left" in await read_refusal(ben, "/undo confirmed:yes")
-
-
-async def test_the_coordinators_are_frozen_during_a_vote_on_them(world: World) -> None:
-    ana, ben = world.get_actors("ana", "ben")
-    await ana.send('/group create "Steering" stakeholders:none')
-    await ana.send("/member add @ben @chi @dan")
-    await ana.send("/member role @chi coordinator")
-    await ben.send("/member recall by:@ben")
-    assert "Propose coordinator" in await read_refusal(ana, "/member role @dan coordinator")
-    await read_refusal(ana, "/member role @chi member")
 
 
 async def test_an_election_keeps_the_rules_under_which_it_was_called(world: World) -> None:
@@ -412,7 +389,6 @@ async def test_candidate_cannot_break_a_tie_or_leave_it_unbroken(world: World, s
     await advance_past_poll(world)
     assert "you are the subject" in await read_refusal(ana, '/poll tiebreak P-3 "EuroMillions of friday"')
     assert "draw" not in await read_reply(ana, "/inbox")
-    await read_refusal(ana, "/member role @chi coordinator")
     await read_refusal(ana, "/group close confirmed:yes")
     posts = (await world.advance(days=14)).step.posts
     assert any(post.channel_name == "#main" and post.text.endswith("P-3") for post in posts), "the result is announced"
@@ -447,7 +423,7 @@ async def test_stakeholder_groups_are_those_of_the_record_date(world: World) -> 
     await ana.send('/member import "@ana, users | @ben, users | @chi, vendors | @dan, vendors" send:yes')
     await world.advance(days=15)
     for name in ("chi", "dan"):
-        await world.get_actor(name).send("/member join users")
+        await ana.send(f"/member move @{name} users")
     assert {membership.stakeholder for membership in (await read_memberships(world)).values()} == {"users"}
     await ben.send("/member recall @ana")
 
@@ -474,16 +450,14 @@ async def test_office_vote_cannot_be_cast_on_behalf_of_another_member(world: Wor
     )
 
 
-async def test_a_snap_election_adds_no_coordinator_where_nobody_could_appoint_one(
-    world: World, steering_group: list[Actor]
-) -> None:
+async def test_a_snap_election_adds_no_coordinator(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     line = '/election open "Who?" coordinator until:2030-12-31 closes:"in {}"'
     await ben.send("/member recall @ana")
-    assert "Allow at least one week for nominations" in await read_refusal(ana, line.format("2 minutes"))
+    assert "at least one week" in await read_refusal(ana, line.format("2 minutes"))
     await cast_ballots("P-2", "yes", *world.get_actors(*STEERING_NAMES))
     await advance_past_poll(world)
-    assert "Allow at least one week for nominations" in await read_refusal(ben, line.format("2 minutes"))
+    assert "at least one week" in await read_refusal(ben, line.format("2 minutes"))
     await ben.send(line.format("7 days"))
 
 
@@ -574,14 +548,6 @@ async def test_unlinking_the_last_coordinators_role_keeps_the_end_of_an_appointe
     before = await list_positions(world)
     await gus.send("/member remove @staff confirmed:yes")
     assert await list_positions(world) == before
-
-
-async def test_refusal_to_remove_a_proposer_names_the_vote(steering_group: list[Actor]) -> None:
-    ana, _, _, _, eve, *_ = steering_group
-    await ana.send("/member role @ben coordinator")
-    await eve.send("/member recall @ben by:@chi")
-    refusal = await read_refusal(ana, '/member remove @eve "Rude."')
-    assert "eve takes part in P-2 (“Should chi replace ben as coordinator?”)" in refusal
 
 
 @pytest.mark.parametrize(

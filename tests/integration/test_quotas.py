@@ -160,22 +160,13 @@ async def test_comment_flood_blocks_neither_members_nor_other_polls(world: World
     assert rejected.text == "You have reached the daily limit of 10 signatures. Try again tomorrow."
 
 
-async def test_group_and_personal_reminders_are_limited(world: World) -> None:
-    _, ben, *_ = await create_group(world)
+async def test_reminders_for_the_group_and_for_members_share_a_daily_limit(world: World) -> None:
+    await create_group(world)
     hal = await admit_newcomer(world)
-    rejected = await hal.send('/remind "Tea" tomorrow to:group', expect="refusal")
-    assert rejected.text == (
-        "New members cannot set group reminders in their first 7 days. Ask a facilitator to set one for you."
-    )
-    await ben.send('/remind "Tea" tomorrow to:group')
-    rejected = await ben.send('/remind "Tea" tomorrow to:group', expect="refusal")
-    assert rejected.text == "You have reached the daily limit of 1 group reminder. Try again tomorrow."
-    for _ in range(10):
-        await hal.send('/remind "Tea" tomorrow')
-    assert (
-        "You have reached the limit of 10 reminders. To cancel one, use"
-        in (await hal.send('/remind "Tea" tomorrow', expect="refusal")).text
-    )
+    for audience in ("group", "@ben", "group"):
+        await hal.send(f'/remind "Tea" tomorrow to:{audience}')
+    assert "daily limit of 3" in (await hal.send('/remind "Tea" tomorrow to:group', expect="refusal")).text
+    await hal.send('/remind "Tea" tomorrow')
 
 
 @pytest.mark.parametrize("closes", [False, True])

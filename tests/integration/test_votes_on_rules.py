@@ -49,7 +49,7 @@ async def test_members_propose_rules_one_at_a_time_and_keep_their_votes(
     ("name", "line", "refusal"),
     [
         ("ana", '/poll cancel P-2 "No."', "Only ben, who proposed this poll"),
-        ("ana", '/member away "in 30 days" who:@chi', "chi has a vote on the decision rules in P-2"),
+        ("ana", '/member away "in 30 days" who:@chi', "chi takes part in P-2"),
         ("ana", "/vote P-2 no for:@chi", "members must cast their own votes"),
         ("ben", '/poll extend P-2 "in 60 days" "More."', "other proposals have to wait"),
     ],

@@ -26,5 +26,5 @@ def hand_over_removed_members_work(ctx: Context, member: Member) -> None:
 
 
 def apply_announced_move(ctx: Context, member: Member) -> None:
-    """Move a sole coordinator to the stakeholder group that they announced."""
+    """Move a sole coordinator to the stakeholder group that they announced in 0.2.0."""
     moves.apply_announced_move(replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id)), member)

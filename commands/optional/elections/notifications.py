@@ -4,18 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from functools import partial
 
 from bot.blocks import Button
 from bot.domain.members import SEAT_OFFER_ACCEPTANCE_PERIOD
-from bot.framework.calls import button_for
 from bot.framework.inbox import InboxItem
-from bot.i18n import Text
 from commands.common.context import Context
 from commands.common.offices.elections import get_latest_election_poll
-from commands.community.groups.commands import SwitchModules
 from commands.optional.elections import selectors, views
-from commands.optional.elections.commands import ElectedRole, OpenElection
 from storage import audit
 from storage.members import memberships
 from storage.offices import elections
@@ -94,10 +89,3 @@ def _list_vacancy_items(ctx: Context, election: Election) -> Iterator[InboxItem]
 def list_new_election_buttons(tx: UnitOfWork, group_id: int) -> list[Button]:
     """Offer to open an election."""
     return [views.make_new_election_button(group_id)]
-
-
-def list_facilitator_election_buttons(tx: UnitOfWork, group_id: int) -> list[Button]:
-    """Offer to open an election of a facilitator, or first to switch elections on."""
-    if "elections" not in tx.get_group(group_id).modules:
-        return [button_for(Text("Switch on elections"), partial(SwitchModules, on=("elections",)), group_id)]
-    return [button_for(Text("New election"), partial(OpenElection, role=ElectedRole.FACILITATOR), group_id)]

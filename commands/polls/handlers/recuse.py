@@ -10,7 +10,7 @@ from bot.parse.values import uses_entity_keys
 from commands.common.context import Context
 from commands.governance.disclosures.commands import Disclose
 from commands.polls.commands.managing import RecuseFromPoll
-from commands.polls.permissions import can_vote, require_can_recuse
+from commands.polls.permissions import can_vote, list_recusal_buttons, require_can_recuse, require_can_withdraw_recusal
 from commands.polls.services.voting import recusal
 from commands.polls.views import managing
 from storage.polls.polls import Poll
@@ -20,8 +20,11 @@ router = CommandRouter(Poll)
 
 @router.command(suggestion_filters={"poll": can_vote})
 def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
-    """Give up the caller's vote in a poll, once they have confirmed it."""
+    """Give up the caller's vote in a poll, once they have confirmed it, or withdraw their recusal."""
     poll = command.poll
+    if command.withdraw:
+        recusal.withdraw_recusal(ctx, require_can_withdraw_recusal(ctx, poll))
+        return managing.render_recusal_withdrawn(poll)
     require_can_recuse(ctx, poll)
     if not command.confirmed:  # Recusal shares its form with declaring an interest.
         form_values = {
@@ -32,4 +35,4 @@ def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
         }
         raise FormRequired(Disclose.path, form_values)
     objection_notice, alternate = recusal.recuse_from_poll(ctx, poll, command.reason)
-    return managing.render_recusal(objection_notice, alternate)
+    return managing.render_recusal(objection_notice, alternate, *list_recusal_buttons(ctx, poll))

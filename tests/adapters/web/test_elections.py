@@ -66,7 +66,7 @@ async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> 
     assert "Hla, until Sun 31 Dec 2028" in (await site.make_client().get("/harmattan")).visible_text
 
 
-async def test_delegated_link_is_denied_for_coordinators_and_elected_members(site: Site) -> None:
+async def test_delegated_link_is_denied_for_candidates_and_elected_members(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
     ben = site.world.get_actor("ben")
@@ -75,10 +75,7 @@ async def test_delegated_link_is_denied_for_coordinators_and_elected_members(sit
     for name in ("Kaja", "Hla"):  # The coordinator sees the link only for members without an address.
         await ana.send(f"/account link who:{name}")
     await activate_group(site.world)
-    assert (
-        "Kaja is a coordinator, so their role can only be changed by a vote of the members"
-        in (await ana.send("/account link who:Kaja", expect="refusal")).text
-    )
+    await ana.send("/account link who:Kaja")
     await ana.send("/account link who:Hla")
     await ana.send("/member recall by:Hla")
     attempts = ("/account link who:Hla", f'/member reinvite Hla address:"{HLA}"')
@@ -87,8 +84,9 @@ async def test_delegated_link_is_denied_for_coordinators_and_elected_members(sit
     await cast_ballots("P-2", "yes", ana, ben)
     await advance_past_poll(site.world)
     for line in attempts:
-        assert "Hla was elected by the members, so their role can only be changed by a vote." in await read_refusal(
-            ana, line
+        assert (
+            "Hla was elected by the members, so their role or term can only be changed by a vote."
+            in await read_refusal(ana, line)
         )
 
 

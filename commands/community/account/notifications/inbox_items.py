@@ -7,8 +7,11 @@ from collections.abc import Iterable
 from bot.domain.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW
 from bot.framework.inbox import InboxItem
 from commands.common.context import Context
+from commands.common.offices.announcement_texts import describe_announcement
 from commands.community.account.views import inbox
 from storage.account import change_notices, notifications
+from storage.account.change_notices import ChangeNotice
+from storage.members import memberships
 
 
 def list_undeliverable_message_warnings(ctx: Context) -> Iterable[InboxItem]:
@@ -26,7 +29,18 @@ def list_change_notice_items(ctx: Context) -> Iterable[InboxItem]:
         period = change_notices.INBOX_DISPLAY_PERIOD
         limit = ctx.inbox_limit
     for notice in change_notices.list_change_notices(ctx.tx, ctx.person_id, ctx.now - period, limit):
+        if notice.is_announcement:
+            yield from _list_announcement_items(ctx, notice)
+            continue
         has_page = ctx.registry.find_page_command(notice.entry.subject) is not None
         yield inbox.make_change_notice_item(
             notice, ctx.registry.audit.descriptions[notice.entry.kind], has_page=has_page
         )
+
+
+def _list_announcement_items(ctx: Context, notice: ChangeNotice) -> Iterable[InboxItem]:
+    reader = memberships.find_latest_for_person(ctx.tx, notice.group_id, ctx.person_id)
+    if reader and (
+        lines := describe_announcement(ctx.tx, notice.group_id, notice.entity_key, reader.participant_number)
+    ):
+        yield inbox.make_announcement_item(notice, lines)

@@ -32,6 +32,7 @@ from commands.action_items.commands import AddActionItem, ListActionItems
 from commands.common.delivery import policies
 from commands.community.account.commands import ShowHelp, ShowInbox, UpdatePersonalSettings
 from commands.community.groups.commands import ShowGroup, ShowManageMenu
+from commands.community.members.commands import ListMembers
 from commands.community.privacy.commands import ShowPrivacySummary
 from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.viewing import ListPolls
@@ -241,6 +242,22 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, *, has_page
         policy=policy,
         expires_at=notice.deadline,
         sender_number=notice.entry.actor_number,
+    )
+
+
+def make_announcement_item(notice: ChangeNotice, lines: Sequence[LazyText]) -> InboxItem:
+    """Return the item that repeats an announcement for a member without a channel.
+
+    A holiday does not hold it back, because the time for a recall with the earlier voters is running.
+    """
+    return InboxItem(
+        Text("Membership changes in {group}", group=notice.title),
+        news=join_lines(*lines),
+        open_button=button_for(Text("Members"), ListMembers, notice.group_id),
+        key=notice.entity_key,
+        group_id=notice.group_id,
+        version=ONLY_VERSION,
+        policy=replace(policies.REPORT, is_mentioned=False),
     )
 
 

@@ -47,7 +47,7 @@ async def save_in_batches(
     finish: Callable[[Context, Sequence[Result]], Reply],
     explain_stop: Callable[[int, LazyText], LazyText] = _explain_stop,
 ) -> LastStep:
-    """Save items in batches, and return the step that makes the reply. All changes of office share one announcement.
+    """Save items in batches, and return the step that makes the reply. All changes share one announcement.
 
     Args:
         steps: The command's step runner.
@@ -76,8 +76,9 @@ async def save_in_batches(
         results.append(result)
 
     def announce_and_finish(ctx: Context) -> Reply:
+        reply = finish(ctx, results)
         office_announcements.extend_announcement(ctx, office_changes, ctx.now)
-        return finish(ctx, results)
+        return reply
 
     return announce_and_finish
 

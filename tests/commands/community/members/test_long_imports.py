@@ -170,7 +170,9 @@ async def test_confirmed_removal_of_many_is_undone_from_a_direct_message(world: 
 async def test_caller_who_is_in_the_removed_user_group_leaves_last(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send_with_user_groups("/member add @civil civil", USER_GROUP)
-    await ana.send_with_user_groups(REMOVE, make_civil_user_group("ana", *NAMES))
+    await ana.send("/member role @ben coordinator")
+    result = await ana.send_with_user_groups(REMOVE, make_civil_user_group("ana", *NAMES))
+    assert f"{len(NAMES) - 9} more changes" in result.get_post()
     assert len(await list_audit_facts(world, "member.removed")) == len(NAMES)
     assert len(await list_audit_facts(world, "member.left")) == 1
 

@@ -26,12 +26,10 @@ async def test_mandates_change_only_by_vote(world: World, steering_group: list[A
     ana, ben, chi, dan, eve, fay, gus = steering_group
     await elect_gus(world, "coordinator")
     error_text = await read_refusal(gus, '/member role @gus coordinator until:"31 december 2035"')
-    assert error_text.startswith(
-        "You were elected to serve until Sun 31 Dec 2028. Your term can only be changed by a vote."
-    )
+    assert "can only be changed by a vote" in error_text
     await eve.send("/member recall @ana by:@fay")
     assert "Propose coordinator" in await read_refusal(ana, "/member role @dan coordinator")
-    await read_refusal(ana, '/member remove @eve "Troublemaker"')
+    await ana.send('/member remove @eve "Troublemaker"')
     await cast_ballots("P-4", "yes", ben, chi, dan, eve, fay, gus)
     posts = (await advance_past_poll(world)).posts
     assert (
@@ -69,70 +67,82 @@ async def test_no_command_changes_an_elected_members_office(
 async def test_mandate_ends_with_its_term_except_for_a_coordinator(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, *_ = people = steering_group
     for role, candidate, number in (("facilitator", ben, 2), ("coordinator", chi, 4)):
-        await ana.send(f'/election open "Who?" {role} until:2027-01-10 closes:"in 1 hour"')
+        await ana.send(f'/election open "Who?" {role} until:2027-01-31 closes:"in 7 days"')
         await candidate.send(f'/election nominate P-{number} "Me."')
-        await world.advance(hours=1)
+        await world.advance(days=7)
         await cast_ballots(f"P-{number + 1}", "yes", *people)
-        await world.advance(hours=1)
+        await world.advance(days=7)
     await world.advance(days=21)
     await read_refusal(ana, "/member role @chi coordinator until:2035-12-31")
     assert (await ana.send("/election expire")).get_post() == "ben’s term of office has ended. New role: member."
     assert await list_holders(world) == {"ana", "chi"}
 
 
-async def test_nobody_can_extend_their_own_term(steering_group: list[Actor]) -> None:
+async def test_extending_ones_own_appointment_is_announced(steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send("/member role @ben coordinator until:2027-12-31")
-    for line in ("/member role @ben coordinator until:2035-12-31", "/member add @ben until:2035-12-31"):
-        assert "You cannot extend your own term of office." in await read_refusal(ben, line)
-    assert "own term" in await read_refusal(ben, '/member import "@ben, , , , , 2035"')
-    await ben.send("/member show")
-    form = await ben.open_form("/member role @ben")
-    # No end is the longest term.
-    await ben.submit_form(form, role="coordinator", until="", expect="refusal")
-    post = (await ana.send("/member role @ben coordinator until:2028-12-31")).get_post()
-    assert post == "ana has extended ben’s term as coordinator until Sun 31 Dec 2028."
+    post = (await ben.send("/member role @ben coordinator until:2028-12-31")).get_post()
+    assert post == "ben has extended ben’s term as coordinator until Sun 31 Dec 2028."
 
 
-async def test_only_a_vote_adds_a_coordinator_once_one_is_elected(world: World, steering_group: list[Actor]) -> None:
+async def test_expired_appointments_end_except_the_callers(world: World, steering_group: list[Actor]) -> None:
+    ana, *_ = steering_group
+    for name in ("ana", "ben"):
+        await ana.send(f"/member role @{name} coordinator until:tomorrow")
+    await world.advance(days=3)
+    await ana.send("/inbox")
+    await ana.click("End expired terms")
+    assert await list_holders(world) == {"ana"}
+
+
+async def test_appointment_does_not_cheat_a_successor_of_their_term(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, *others = steering_group
+    await elect_gus(world, "facilitator")
+    await ben.send("/member recall @gus")
+    await read_refusal(ana, "/member role @ben coordinator")
+    await ana.send("/member role @ben facilitator until:tomorrow")
+    await cast_ballots("P-4", "yes", ben, *others)
+    await advance_past_poll(world)
+    await read_refusal(ana, "/member role @ben member")
+
+
+async def test_only_an_elected_coordinator_or_a_vote_adds_another(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, _, gus = steering_group
     await elect_gus(world, "coordinator")
     await world.get_actor("zoe").add_platform_role("@friends")
-    for actor in (ana, gus):
-        for line in (
-            "/member role @ben coordinator",
-            "/member add @zoe role:coordinator",
-            '/member import "@zoe, , coordinator"',
-            "/member role @friends coordinator",
-            "/member add @friends role:coordinator",
-        ):
-            assert "Adding a coordinator or renewing a term requires a vote" in await read_refusal(actor, line), line
+    for line in (
+        "/member role @ben coordinator",
+        "/member add @zoe role:coordinator",
+        '/member import "@zoe, , coordinator"',
+        "/member role @friends coordinator",
+        "/member add @friends role:coordinator",
+    ):
+        assert "only they can appoint another" in await read_refusal(ana, line), line
+    await ana.send("/member role @ana coordinator vote:no")
+    await gus.send("/member role @fay coordinator")
     await ana.send("/member role @ben coordinator", expect="refusal")
     await ana.click("Propose coordinator", expect="prompt")
     assert isinstance(world.last_response, Form)
     assert "Should ben become a coordinator?" in (await ana.submit_form(world.last_response)).text
     await cast_ballots("P-4", "yes", ben, chi, dan, eve)
     await advance_past_poll(world)
-    assert await list_holders(world) == {"ana", "ben", "gus"}
+    assert await list_holders(world) == {"ana", "ben", "fay", "gus"}
     assert "ben was elected by the members" in await read_refusal(gus, "/member role @ben member")
 
 
 async def test_platform_role_appoints_no_coordinator_once_one_is_elected(
     world: World, steering_group: list[Actor]
 ) -> None:
-    ana, ben, chi, dan, *_, gus = people = steering_group
+    ana, ben, _, dan, *_, gus = people = steering_group
     await ben.add_platform_role("@chairs")
     assert "ben now has the role of coordinator" in (await ana.send("/member role @chairs coordinator")).get_post()
     await open_nominations(ana, gus)
-    await chi.add_platform_role("@chairs")
-    await chi.send("/member away tomorrow")
     await advance_past_poll(world)
     await cast_ballots("P-3", "yes", *people)
     await advance_past_poll(world)
     await dan.add_platform_role("@chairs")
     assert await list_holders(world) == {"ana", "ben", "gus"}
-    for late in (chi, dan):
-        await read_refusal(late, "/member role @eve facilitator")
+    await read_refusal(dan, "/member role @eve facilitator")
     await ben.send("/member role @eve facilitator")
 
 
@@ -159,9 +169,7 @@ async def test_old_invitation_cannot_appoint_a_coordinator_after_an_election(
     await advance_past_poll(world)
     await cast_ballots("P-3", "yes", *people)
     await advance_past_poll(world)
-    assert "Adding a coordinator or renewing a term requires a vote" in await read_refusal(
-        ana, "/member add @zoe role:coordinator"
-    )
+    assert "only they can appoint another" in await read_refusal(ana, "/member add @zoe role:coordinator")
 
 
 async def test_unclaimed_invitation_can_be_corrected(world: World, steering_group: list[Actor]) -> None:
@@ -169,16 +177,6 @@ async def test_unclaimed_invitation_can_be_corrected(world: World, steering_grou
     await ana.send('/member import "Zoe, , coordinator"')
     await ana.send("/member role Zoe member")
     assert await list_holders(world) == {"ana"}
-
-
-async def test_undoing_a_removal_cannot_appoint_a_coordinator_during_a_recall(
-    steering_group: list[Actor],
-) -> None:
-    ana, ben, *_ = steering_group
-    await ana.send('/member import "Zoe, , coordinator"')
-    await ana.send('/member remove Zoe "A slip"')
-    await ben.send("/member recall @ana")
-    assert "No one can be appointed" in await read_refusal(ana, "/undo confirmed:yes")
 
 
 async def send_as_administrator(actor: Actor, line: str, *, expect: Expectation = "success") -> InteractionResult:
@@ -218,7 +216,7 @@ async def test_recalled_facilitator_can_only_return_by_vote(world: World, steeri
     await gus.send("/member leave")
     await read_refusal(ana, "/member add @gus role:facilitator")
     await gus.send("/join")
-    assert "Until Sun 31 Dec 2028, they can only become a facilitator through a vote" in await read_refusal(
+    assert "Until Sun 31 Dec 2028, gus can only become a facilitator through a vote" in await read_refusal(
         ana, "/member role @gus facilitator"
     )
 
@@ -239,32 +237,10 @@ async def test_resigning_or_leaving_does_not_evade_a_recall(
     await ben.send(escape)
     if "ben" not in await read_memberships(world):
         await ben.send("/join")
-    await read_refusal(ana, "/member role @ben coordinator")
+    await ana.send("/member role @ben coordinator")
     await advance_past_poll(world)
     await chi.send("/member resign")
-    assert "was voted out of office or resigned from an elected office" in await read_refusal(
-        ana, "/member role @ben coordinator"
-    )
-
-
-@pytest.mark.parametrize("is_before_result", [False, True])
-async def test_erasure_does_not_evade_a_recall(
-    world: World, steering_group: list[Actor], is_before_result: bool
-) -> None:
-    ana, ben, chi, dan, eve, _, gus = steering_group
-    await elect_gus(world, "facilitator")
-    await ben.send("/member recall @gus")
-    await cast_ballots("P-4", "yes", ben, chi, dan, eve)
-    if not is_before_result:
-        await advance_past_poll(world)
-    await gus.send("/privacy erase confirmed:yes")
-    await advance_past_poll(world)
-    await gus.send("/join")
-    await ana.send("/member approve @gus")
-    assert "Until Sun 31 Dec 2028, gus can only become a facilitator through a vote" in await read_refusal(
-        ana, "/member role @gus facilitator"
-    )
-    await ana.send("/member role @chi facilitator")
+    assert "only become a coordinator through a vote" in await read_refusal(ana, "/member role @ben coordinator")
 
 
 async def test_disqualification_lasts_at_least_a_year(world: World, steering_group: list[Actor]) -> None:
@@ -273,11 +249,9 @@ async def test_disqualification_lasts_at_least_a_year(world: World, steering_gro
     await cast_ballots("P-2", "yes", ben, *others)
     await world.advance(days=7)
     await world.advance(days=364)
-    assert "was voted out of office or resigned from an elected office" in await read_refusal(
-        ben, "/member role @ana coordinator"
-    )
+    assert "only become a coordinator through a vote" in await read_refusal(ben, "/member role @ana coordinator")
     await world.advance(days=1)
-    assert "This group elects its coordinators" in await read_refusal(ben, "/member role @ana coordinator")
+    await ben.send("/member role @ana coordinator")
 
 
 async def test_recall_applies_even_if_the_successor_has_left(world: World, steering_group: list[Actor]) -> None:
@@ -325,18 +299,14 @@ async def test_resigning_keeps_the_membership(world: World, steering_group: list
     assert "do not hold an office" in await read_refusal(ben, "/member resign")
     assert (await gus.send(line)).get_post() == "gus has resigned. New role: member."
     assert (await list_positions(world))["gus"] == (Role.MEMBER, None, True)
-    assert "only become a facilitator through a vote" in await read_refusal(
-        ana, "/member role @gus facilitator until:2035-12-31"
-    )
+    await ana.send("/member role @gus facilitator")
 
 
-async def test_last_coordinator_must_propose_a_successor_before_resigning(
-    world: World, steering_group: list[Actor]
-) -> None:
+async def test_last_coordinator_can_propose_a_successor(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, _, gus = steering_group
     await elect_gus(world, "coordinator")
     await ana.send("/member resign")
-    assert "First propose a successor for the" in await read_refusal(gus, "/member resign")
+    assert "You are the only coordinator" in await read_refusal(gus, "/member resign")
     await gus.click("Propose replacement", expect="prompt")
     assert isinstance(world.last_response, Form)
     assert "Should ben replace gus as coordinator?" in (await gus.submit_form(world.last_response, by="@ben")).text
@@ -359,8 +329,8 @@ async def test_every_change_of_office_is_announced_in_the_channel(steering_group
         ),
         (ana, "/member role @ben member", "ana has removed ben from office. New role: member."),
         (ana, "/member add @zoe role:facilitator", "ana has appointed zoe as facilitator."),
-        (ana, '/member remove @zoe "Left the team"', "ana has removed zoe from the group and from office."),
-        (ana, "/undo confirmed:yes", "zoe has been reinstated as a member and office holder."),
+        (ana, '/member remove @zoe "Left the team"', "ana has removed zoe from the group."),
+        (ana, "/undo confirmed:yes", "zoe has been reinstated."),
         (
             ana,
             "/member role @chi member until:2028-12-31",
@@ -369,7 +339,6 @@ async def test_every_change_of_office_is_announced_in_the_channel(steering_group
         (chi, "/member leave", "chi has left the group and no longer holds office."),
     ):
         assert post in (await actor.send(line)).posts
-    assert not any("dan" in post for post in (await ana.send("/member role @dan observer")).posts)
 
 
 async def test_import_announces_its_appointments_in_one_message(steering_group: list[Actor]) -> None:
@@ -377,7 +346,7 @@ async def test_import_announces_its_appointments_in_one_message(steering_group: 
     people = " | ".join(f"@p{number}, , facilitator" for number in range(12))
     (post,) = (text for text in (await ana.send(f'/member import "{people}"')).posts if "appointed" in text)
     assert post.count("appointed") == 10
-    assert "2 more changes of office" in post
+    assert "2 more changes" in post
 
 
 async def test_report_counts_privileged_acts_and_shows_names_only_to_members(

@@ -218,7 +218,7 @@ async def test_staff_coordinator_has_no_vote(world: World) -> None:
     sam = world.get_actor("sam")
     await sam.send("/join government")
     appointed = await ana.send("/member role @sam coordinator vote:no")
-    assert appointed.text == "Updated: sam now has the role of coordinator (non-voting)."
+    assert appointed.text == "Updated: sam now has the role of coordinator (non-voting).\n[1] Undo"
     membership = (await read_memberships(world))["sam"]
     assert (membership.stakeholder, membership.can_vote) == ("", False)
     await ana.send('/poll open "More tea?"')

@@ -7,7 +7,6 @@ import re
 import pytest
 from sqlmodel import select
 
-from bot.errors import ErrorCode
 from bot.ids import MembershipId
 from storage.polls import voter_rolls
 from storage.polls.ballots import Ballot
@@ -119,16 +118,19 @@ async def test_button_approves_only_the_request_that_it_showed(world: World, ana
     assert await read_choice(world, "ben") == (GOVERNMENT, TECHNICAL)
 
 
-@pytest.mark.parametrize(("answer", "expected"), [("Accept", TECHNICAL), ("Decline", GOVERNMENT)])
-async def test_correction_needs_the_members_consent(
-    world: World, ana: Actor, ben: Actor, answer: str, expected: str
-) -> None:
+async def test_coordinator_moves_a_member_at_once_and_can_undo_it(world: World, ana: Actor, ben: Actor) -> None:
     await ana.send("/member move @ben technical community")
+    assert await read_choice(world, "ben") == (TECHNICAL, "")
+    assert TECHNICAL in (await ben.send("/inbox")).text
+    await ana.click("Undo")
     assert await read_choice(world, "ben") == (GOVERNMENT, "")
-    await ben.send("/inbox")
-    await ben.click(answer)
-    assert await read_choice(world, "ben") == (expected, "")
-    assert (await read_memberships(world))["ben"].proposed_stakeholder_id is None
+
+
+async def test_undoing_the_loss_of_a_vote_restores_the_stakeholder_group(world: World, ana: Actor) -> None:
+    await ana.send("/member role @ben coordinator vote:no")
+    await ana.click("Undo")
+    member = (await read_memberships(world))["ben"]
+    assert (member.is_coordinator, member.can_vote, member.stakeholder) == (False, True, GOVERNMENT)
 
 
 async def test_vote_follows_a_claimed_membership_to_its_stakeholder_group(world: World) -> None:
@@ -150,7 +152,7 @@ async def test_alternate_who_has_moved_does_not_step_in(world: World) -> None:
     for question in ("Adopt?", "Publish?"):
         await ana.send(f'/poll "{question}"')
     await ben.send('/poll recuse P-1 "I wrote it." confirmed:yes')
-    await eve.send("/join civil society role:observer")
+    await ana.send("/member move @eve civil society")
     await ben.send('/poll recuse P-2 "I wrote it." confirmed:yes')
     await eve.send("/vote P-1 yes")
     await eve.send("/vote P-2 yes", expect="refusal")
@@ -162,34 +164,13 @@ async def test_unclaimed_membership_is_corrected_directly(world: World, ana: Act
     assert await read_choice(world, "Fay") == (PRIVATE, "")
 
 
-async def test_coordinator_needs_another_coordinators_approval(world: World, ana: Actor, ben: Actor) -> None:
-    await ana.send("/member role @ben coordinator")
-    await ana.send("/member move @ana civil society")
-    assert (await ana.send("/member approve @ana", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
-    await world.advance(days=15)
-    assert await read_choice(world, "ana") == (GOVERNMENT, CIVIL)
-    await ben.send("/member approve @ana")
-    assert await read_choice(world, "ana") == (CIVIL, "")
-
-
-async def test_sole_coordinator_moves_14_days_after_the_last_announcement(world: World, ana: Actor) -> None:
-    await ana.send("/join civil society")
-    await world.advance(days=7)
-    assert TECHNICAL in (await ana.send("/join technical community")).get_post()
-    await ana.send("/member approve @ana")
-    await world.advance(days=13, hours=23)
-    assert await read_choice(world, "ana") == (GOVERNMENT, TECHNICAL)
-    await world.advance(hours=1)
-    assert await read_choice(world, "ana") == (TECHNICAL, "")
-
-
-@pytest.mark.parametrize("line", ["/member add @ana civil society", '/member import "@ana, civil society"'])
-async def test_coordinator_cannot_clear_and_reassign_their_own(world: World, ana: Actor, line: str) -> None:
+@pytest.mark.parametrize(
+    "line", ["/join civil society", "/member add @ana civil society", '/member import "@ana, civil society"']
+)
+async def test_clearing_ones_stakeholder_group_does_not_hide_a_move(world: World, ana: Actor, line: str) -> None:
     await ana.send("/member role @ana coordinator vote:no")
     await ana.send("/member role @ana coordinator vote:yes")
-    await ana.send(line, expect="refusal")
-    await ana.send("/join civil society")
-    assert await read_choice(world, "ana") == ("", CIVIL)
+    assert "ana has moved to civil society." in (await ana.send(line)).posts
 
 
 async def test_platform_role_is_not_an_approval(world: World) -> None:

@@ -1,4 +1,4 @@
-"""Recall of coordinators. After the first poll has closed, no coordinator can displace another."""
+"""Recall of coordinators, and what protects an elected one."""
 
 from __future__ import annotations
 
@@ -31,14 +31,9 @@ async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(
 ) -> None:
     """For comparison, an IETF recall needs 20 signatures and a committee (RFC 8713, section 7)."""
     ana, ben, chi, dan, eve, fay = await import_electorate(world, "ben", "chi", "dan", "eve", "fay")
-    await ana.send("/member role @chi coordinator")
-    await ana.send("/member role @chi member")  # While a group forms, they correct each other.
     await activate_group(world)
-    assert (
-        "This role can be removed only by a vote of the members."
-        in (await ana.send("/member role @chi coordinator until:2028-12-31")).text
-    )
-
+    await ana.send("/member role @chi coordinator until:2028-12-31")
+    assert "Remove" in (await ana.send("/member show @chi")).text
     await ben.send("/member show @chi")
     await ben.click("Propose replacement", expect="prompt")
     assert isinstance(world.last_response, Form)
@@ -83,17 +78,15 @@ async def test_recall_in_a_large_group_uses_the_normal_quorum(world: World, memb
     assert f"Turnout: 0 of {members}" in card
 
 
-async def test_coordinator_by_platform_role_keeps_office_when_the_mapping_is_removed(world: World) -> None:
+async def test_coordinator_by_platform_role_loses_office_with_the_mapping(world: World) -> None:
     ana, cho = (await import_electorate(world, "ben", "dan"))[0], world.get_actor("cho")
     await cho.add_platform_role("@chairs")
     await ana.send("/member role @chairs coordinator")
     await cho.send("/member away friday")
     await activate_group(world)
-    assert "Should ana replace cho as coordinator?" in (await ana.send('/member remove @cho "Coup"')).text
-    await ana.click("Undo")
+    assert "Remove that role there" in (await ana.send("/member role @cho member", expect="refusal")).text
     await ana.send("/member remove @chairs")
-    await cho.remove_platform_role("@chairs")
-    await cho.send("/member role @ben facilitator")
+    await cho.send("/member role @ben facilitator", expect="refusal")
 
 
 async def test_appointed_coordinator_keeps_office_when_their_member_mapping_is_removed(world: World) -> None:
@@ -107,6 +100,13 @@ async def test_appointed_coordinator_keeps_office_when_their_member_mapping_is_r
     assert await get_term_ends(world, Role.COORDINATOR) == {"ana": "", "chi": ""}
 
 
+async def elect_coordinator(world: World, name: str, poll: str) -> None:
+    """Let Ana, Ben and Chi elect an additional coordinator."""
+    await world.get_actor("ana").send(f"/member recall by:@{name}")
+    await cast_election_votes("yes", *world.get_actors("ana", "ben", "chi"), on=poll)
+    await world.advance(days=7)
+
+
 @cached_setup
 async def establish_two_coordinators(world: World) -> list[Actor]:
     """Create an established group coordinated by Ana and by Chi, whose term is about to end."""
@@ -114,6 +114,7 @@ async def establish_two_coordinators(world: World) -> list[Actor]:
     await people[0].send("/member role @chi coordinator until:2027-01-31")
     await people[0].send('/poll "Tea?" closes:"in 1 hour"')
     await world.advance(hours=1)
+    await activate_group(world)
     return people
 
 
@@ -121,11 +122,8 @@ async def test_coordinator_cannot_shrink_the_recall_roll_by_absences_or_removals
     ana, ben, *_ = await establish_two_coordinators(world)
     for name in ("chi", "dan", "eve", "fay"):
         await ana.send(f'/member away "in 30 days" who:@{name}')
-    await ana.send('/member remove @chi "Coup"')
-    assert (
-        "Please wait until the vote has concluded."
-        in (await ana.send('/member remove @dan "Coup"', expect="refusal")).text
-    )
+    await ana.send("/member recall @chi")
+    await ana.send('/member remove @dan @eve "Coup" confirmed:yes')
     await cast_election_votes("yes", ana, ben)
     await world.advance(days=7)
     assert "chi" in await get_term_ends(world, Role.COORDINATOR)
@@ -145,18 +143,14 @@ async def test_nominations_last_a_week_and_candidates_cannot_be_removed(world: W
     )
 
 
-async def test_role_mapping_cannot_be_removed_during_a_recall(world: World) -> None:
+async def test_removing_a_role_mapping_takes_no_vote_in_a_recall(world: World) -> None:
     ana, ben, *_ = await establish_two_coordinators(world)
     await world.get_actor("gus").add_platform_role("@delegates")
     await ana.send("/member add @delegates")
     await world.get_actor("gus").send("/member away tomorrow")
     await ben.send("/member recall @ana")
-    assert (
-        "Please wait until the vote has concluded."
-        in (await ana.send("/member remove @delegates", expect="refusal")).text
-    )
-    await world.advance(days=7)
     await ana.send("/member remove @delegates")
+    await world.get_actor("gus").send("/vote P-2 yes")
 
 
 async def test_recalled_coordinator_cannot_regain_office_by_undoing_a_departure(world: World) -> None:
@@ -170,17 +164,15 @@ async def test_recalled_coordinator_cannot_regain_office_by_undoing_a_departure(
     assert "chi" not in await get_term_ends(world, Role.COORDINATOR)
 
 
-async def test_only_channel_of_a_coordinator_cannot_be_removed(world: World) -> None:
-    ana, *_ = await establish_two_coordinators(world)
+async def test_only_channel_of_an_elected_coordinator_cannot_be_removed(world: World) -> None:
+    ana, *_ = await import_electorate(world, "ben", "chi")
+    await elect_coordinator(world, "chi", "P-1")
     await ana.send("/group channel group:Steering", "#second")
     first = make_console_channel("chi", MAIN_CHANNEL)  # The console can only report leaving all channels.
     await world.app.store.write(
         lambda tx: sync_state.set_channel_presence(tx, make_console_account("chi"), first, is_present=False)
     )
-    assert (
-        "chi is a coordinator, so their role can only be changed by a vote of the members"
-        in (await ana.send("/group channel remove", "#second", expect="refusal")).text
-    )
+    assert "chi was elected" in (await ana.send("/group channel remove", "#second", expect="refusal")).text
 
 
 # Random command sequences
@@ -221,7 +213,7 @@ TAKEOVER_ATTEMPTS = (
 
 
 @pytest.mark.seeds(1, fuzz=1)
-async def test_no_command_sequence_displaces_another_coordinator(world: World, seed: int) -> None:
+async def test_no_command_sequence_displaces_an_elected_coordinator(world: World, seed: int) -> None:
     """Only Ana acts. Chi joined through a role, and Ben shares his name with an imported member."""
     rng = Random(seed)
     ana, ben = (await import_electorate(world, "dan", "eve"))[0], world.get_actor("ben")
@@ -231,9 +223,8 @@ async def test_no_command_sequence_displaces_another_coordinator(world: World, s
     await ben.add_platform_role("@staff")
     await ana.send("/member add @delegates")
     await world.get_actor("chi").send("/member away tomorrow")
-    for line in ("@ben coordinator until:2026-12-02", "@chi coordinator"):
-        await ana.send(f"/member role {line}")
-    await activate_group(world)
+    await elect_coordinator(world, "ben", "P-1")
+    await elect_coordinator(world, "chi", "P-2")
     before = {
         membership.id: membership
         for membership in (await read_memberships(world)).values()
@@ -252,7 +243,7 @@ async def test_no_command_sequence_displaces_another_coordinator(world: World, s
                 lower=rng.choice(("observer", "member", "facilitator")),
                 day=rng.choice(("today", "tomorrow", "2027-02-01")),
                 past=rng.choice(("2020", "2026-12-01")),
-                poll=rng.randint(1, 3),
+                poll=rng.randint(3, 5),
             )
         )
         if line == "+":

@@ -16,7 +16,6 @@ from tests.support.scenarios.consensus_group import (
     determine_outcome,
 )
 from tests.support.scenarios.groups import create_group
-from tests.support.scenarios.offices import cast_ballots
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
 
 
@@ -351,14 +350,12 @@ async def test_appeal_proceeds_when_no_facilitator_is_neutral(world: World) -> N
     await ana.send('/decision respond D-1 "It has one."')
     response = await cleo.send('/outcome P-1 appeal "Wait."')
     assert "The area director will rule on it by" in response.text
-    assert "No neutral facilitator is available, and a party to the appeal cannot appoint one." in response.text
-    assert "New election" in (await ana.send("/inbox")).text
+    assert "No neutral facilitator is available, but ana can appoint one." in response.text
+    assert "Appoint facilitator" in (await ana.send("/inbox")).text
     await world.advance(days=8)
     assert "The ruling on your appeal is overdue" in (await cleo.send("/inbox")).text
     assert "The IESG will rule on it by" in (await cleo.send('/outcome P-1 appeal "Wait."')).text
-    await cleo.send("/member recall by:@dan")
-    await cast_ballots("P-2", "yes", ana, cleo, dan)
-    await world.advance(days=15)
+    await ana.send("/member role @dan facilitator")
     await dan.send('/appeal decide D-1 confirmed "The IESG agrees."')
     minutes = (await ana.send("/poll P-1 minutes")).text
     assert "Rough consensus. The outcome was upheld on appeal." in minutes

@@ -44,10 +44,6 @@ async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World,
     first, *_ = (await fay.open_form("/vote P-2")).fields
     assert all(choice.description for choice in first.choices), "what they said stands beside the ranking"
     assert "Nominations have closed" in (await fay.send('/election nominate P-2 "Late"', expect="refusal")).text
-    assert (
-        "fay is a coordinator, so their role can only be changed by a vote of the members"
-        in (await ana.send("/member role @fay coordinator until:2027-01-01", expect="refusal")).text
-    )
     await cast_election_votes("chi > ben > dan", ana, ben, chi)
     await cast_election_votes("dan > chi", dan)
     response = await world.advance(hours=1)

@@ -1,0 +1,58 @@
+"""A recusal can be withdrawn while its poll is open, unless an alternate has taken over."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.database.verification import assert_verified
+from tests.support.harness import World
+from tests.support.scenarios.alternates import MEMBERS_AND_OBSERVER, appoint_alternate
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.new_groups import activate_group, read_memberships
+from tests.support.scenarios.offices import read_reply
+
+pytestmark = pytest.mark.small
+
+RECUSE = "/poll recuse P-1 confirmed:yes"
+WITHDRAW = "/poll recuse P-1 withdraw:yes"
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize(("options", "target"), [("", "P-1"), ("votes:secret", "P-1"), ('items:"Tea | Cups"', "P-1.2")])
+async def test_member_returns_to_the_roll_without_their_earlier_vote(world: World, options: str, target: str) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send("/member add @eve government")
+    await ana.send(f'/poll "Adopt?" {options}')
+    await ben.send(f"/vote {target} yes")
+    await ben.send(f"/poll recuse {target} confirmed:yes")
+    assert "Withdraw recusal" in await read_reply(ben, f"/poll show {target}")
+    await ben.send(f"/vote {target} no", expect="refusal")
+    await ben.click("Withdraw recusal")
+    await ben.send(f"/poll recuse {target} withdraw:yes", expect="refusal")
+    assert "0 of 5" in await read_reply(ben, f"/poll show {target}")
+    await ben.send(f"/vote {target} no")
+    await world.advance(days=15)
+    await assert_verified(world)
+
+
+async def test_recusal_is_final_after_an_alternate_a_removal_or_the_deadline(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world, members=MEMBERS_AND_OBSERVER)
+    await appoint_alternate(world)
+    await ana.send('/poll "Adopt?"')
+    for member in (ana, ben, cleo):
+        await member.send(RECUSE)
+    assert "alternate has taken over" in await read_reply(ben, WITHDRAW, expect="refusal")
+    await ana.send('/member remove @cleo "Has left."')
+    await cleo.send(WITHDRAW, expect="refusal")
+    await world.advance(days=15)
+    await ana.send(WITHDRAW, expect="refusal")
+
+
+async def test_recusal_does_not_avoid_the_approval_of_a_first_choice(world: World) -> None:
+    ana, *_ = await create_group(world, charter="balanced")
+    await activate_group(world)
+    await ana.send("/member add @eve")
+    await ana.send('/poll "Adopt?"')
+    for line in (RECUSE, "/join private sector", WITHDRAW):
+        await world.get_actor("eve").send(line)
+    assert (await read_memberships(world))["eve"].has_requested_move
