@@ -25,7 +25,10 @@ from commands.governance.decisions.domain.progress import (
 from commands.governance.decisions.schemas import DecisionFilters, DecisionListItem
 from commands.governance.decisions.selectors import available_buttons, entities, implementation
 from commands.polls.commands.viewing import ShowPoll
+from commands.polls.schemas import PollSummary
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
+from commands.polls.selectors.read_models import summarize_polls
+from commands.polls.selectors.records import list_open_records
 from storage import disclosures
 from storage.action_items import ActionItem
 from storage.decisions import appeals, decisions
@@ -64,6 +67,11 @@ def list_recent_decisions(ctx: Context, command: commands.ListDecisions) -> Curs
     """List the five newest decisions."""
     rows = entities.search_decisions(ctx, None, "", RECENT_DECISION_COUNT)
     return CursorPage[DecisionListItem](items=_make_list_items(ctx, rows), next_cursor=None)
+
+
+def list_pending_decisions(ctx: Context, command: commands.ListDecisions) -> CursorPage[PollSummary]:
+    """List the records of agreements that can still be disputed, newest first."""
+    return CursorPage[PollSummary](items=summarize_polls(ctx, list_open_records(ctx)), next_cursor=None)
 
 
 def get_decision(ctx: Context, command: commands.ShowDecision) -> schemas.Decision:
@@ -239,6 +247,7 @@ _DECISION: Final = "decisions/{decision}"
 RESOURCES = (
     Query("decisions", commands.ListDecisions, list_decisions, DecisionFilters),
     Query("decisions/recent", commands.ListDecisions, list_recent_decisions),
+    Query("decisions/pending", commands.ListDecisions, list_pending_decisions),
     Query(_DECISION, commands.ShowDecision, get_decision),
     Query("polls/{poll}/decision", ShowPoll, get_decision_of_poll),
     Query("polls/{poll}/disputed-items", ShowPoll, list_disputed_items),

@@ -74,6 +74,7 @@ class DecisionListItem(Listable):
         "poll_id",
         "implementation",
         "jurisdictions",
+        "summary",
     )
 
     def to_csv_row(self) -> tuple[CsvCell, ...]:
@@ -88,6 +89,7 @@ class DecisionListItem(Listable):
             self.poll_id,
             self.implementation.summary if self.implementation else None,
             self.jurisdiction_summary,
+            self.outcome.summary,
         )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bot.blocks import Block, Quote, StatusLine, Tone, to_blocks
 from bot.domain.polls.results import PollResult
+from bot.domain.polls.verdict import ResultReason
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Text, TextArg
 from bot.rendering.phrases import join_sentences
@@ -64,6 +65,18 @@ class PollOutcome:
     silence: Silence | None = None
     qualified_label: LazyText | None = None
     """The label with a reservation: "Passed, with 3 of 4 stakeholder groups voting"."""
+    label_with_way: LazyText | None = None
+    """The label of a decision with how it was made, unless the label says so: "Passed by vote"."""
+
+    @property
+    def summary(self) -> LazyText:
+        """What was decided and how, for lists, without a full stop: "Passed by vote, 7 to 2"."""
+        verdict = self.result.verdict if self.result and not self.rationale else None
+        if self.label_with_way and verdict and verdict.reason is ResultReason.PASSED and verdict.in_favor_count:
+            return Text(
+                "{word}, {yes} to {no}", word=self.label_with_way, yes=verdict.in_favor_count, no=verdict.against_count
+            )
+        return self.label_with_way or self.standalone_label
 
     @property
     def heading(self) -> LazyText:

@@ -25,7 +25,7 @@ from commands.polls.selectors.counts import count_votes_by_poll, make_turnout_ro
 from commands.polls.selectors.outcome import list_outcomes
 from commands.polls.selectors.own_vote import find_own_voter, get_own_voters
 from commands.polls.selectors.reach import LiveTurnout
-from commands.polls.views import labels
+from commands.polls.views import labels, records
 from commands.polls.views.elections import NONE_OF_THE_CANDIDATES_LABEL
 from commands.polls.views.heard import format_last_call
 from commands.polls.views.labels import METHOD_LABELS, format_non_binding_notice
@@ -115,11 +115,18 @@ def make_summary(
     )
     # A cancelled poll keeps its count only if the votes were already visible.
     has_count = state is not PollState.CANCELLED or poll.has_result
+    method_label = _METHOD_LABELS[VotingMethod.DOTS if poll.rules.budget else poll.method]
+    agreement = None
+    if poll.is_record:
+        method_label = Text("Already agreed")
+        agreement = schemas.Agreement(
+            agreed_on=poll.get_agreement().agreed_on, statement=ctx.localize(records.format_statement(poll))
+        )
     return PollSummary(
         id=poll.short_id,
         question=ctx.localize(verbatim_text(poll.question)),
         method=poll.method,
-        method_label=ctx.localize(_METHOD_LABELS[VotingMethod.DOTS if poll.rules.budget else poll.method]),
+        method_label=ctx.localize(method_label),
         state=state,
         state_label=ctx.localize(state_label),
         visibility=poll.visibility,
@@ -128,7 +135,8 @@ def make_summary(
         is_draft=poll.is_draft,
         closes_at=None if poll.is_draft else poll.closes_at,
         ended_at=poll.ended_at,
-        turnout=turnout if rows and has_count else None,
+        turnout=turnout if rows and has_count and not poll.is_record else None,
+        agreement=agreement,
         outcome=make_outcome(ctx, outcome) if outcome else None,
         viewer_can_vote=can_vote(ctx, poll),
         viewer_has_voted=has_voted(find_own_voter(ctx, poll)),
@@ -162,6 +170,7 @@ def make_outcome(ctx: Context, outcome: PollOutcome) -> schemas.Outcome:
     return schemas.Outcome(
         label=ctx.localize(outcome.label),
         heading=ctx.localize(outcome.heading),
+        summary=ctx.localize(outcome.summary),
         silence=_make_silence(ctx, outcome.silence) if outcome.silence else None,
         explanation=ctx.localize(outcome.explanation),
         tone=_TONES.get(outcome.tone, OutcomeTone.NEUTRAL),

@@ -10,8 +10,11 @@ from bot.rendering import phrases
 from bot.rendering.phrases import format_participant, join_sentences
 from bot.rendering.role_labels import capitalize_first
 from commands.polls.domain.consensus_levels import is_adopting_designation
+from commands.polls.domain.outcome import PollOutcome
+from commands.polls.domain.records import is_vote
 from storage.decisions.appeals import AppealCase, AppealStatus
 from storage.decisions.decisions import Decision
+from storage.polls.polls import Poll
 
 _LEVEL_NAMES: Mapping[str, Text] = {
     "consensus": Text("Consensus"),
@@ -78,6 +81,19 @@ def format_determined_by(decision: Decision) -> LazyText:
     if until is None:
         return sentence
     return join_sentences(sentence, Text("This outcome can be challenged until {until}.", until=ShortDay(until)))
+
+
+def format_label_with_way(poll: Poll, decision: Decision, outcome: PollOutcome) -> LazyText:
+    """Add to the label of a decision whether a person, a vote or the lack of objections made it."""
+    word = outcome.label
+    if decision.declarer:
+        return Text("{word}, as determined by {name}", word=word, name=format_participant(decision.declarer))
+    is_plain = word in (Text("Passed"), Text("Rejected"))
+    if is_vote(poll):
+        return Text("{word} by vote", word=word) if is_plain else Text("{word}, by vote", word=word)
+    if poll.item_count or not outcome.is_adopted:
+        return Text("{word} in a consensus poll", word=word)
+    return Text("{word} by consensus", word=word) if is_plain else word
 
 
 def format_appeal_status(decision: Decision, appeal: AppealCase, supporter_count: int) -> LazyText:

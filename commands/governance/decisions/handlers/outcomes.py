@@ -25,6 +25,7 @@ from commands.governance.decisions.views import cards
 from commands.governance.decisions.views.implementation import make_add_action_button, render_progress_summary
 from commands.polls.selectors import determination
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
+from commands.polls.selectors.records import list_open_records
 from storage import disclosures
 from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision
@@ -128,7 +129,12 @@ def show_decision_list(ctx: Context, command: ListDecisions) -> Reply:
         for row in shown
         if row.decision
     ]
-    return Reply(cards.render_decision_list(lines, ctx.group.name, next_page if rows[DECISIONS_PER_PAGE:] else None))
+    open_records = () if offset or command.state else list_open_records(ctx, command.search)
+    return Reply(
+        cards.render_decision_list(
+            lines, open_records, ctx.group.name, next_page if rows[DECISIONS_PER_PAGE:] else None
+        )
+    )
 
 
 def render_decision_details_for_poll(ctx: Context, poll: Poll) -> RelatedDetails:

@@ -276,9 +276,7 @@ def render_response_request(objection: Objection) -> InboxItem:
     lead = _format_response_deadline(objection.poll)
     if objection.poll.is_record and not objection.is_comment:
         choices = (make_edit_record_button(objection.poll), respond, *list_vote_buttons(objection.poll))
-        return _make_inbox_item(
-            objection, Text("Disputed"), Text("{name} disputes the record.", name=name), *choices, quote=objection.text
-        )
+        return _make_inbox_item(objection, Text("Disputed"), news, *choices, quote=objection.text)
     ways_forward = () if objection.is_comment else list_ways_forward(objection.poll)
     buttons = ways_forward or (make_details_button(objection.poll),)
     return replace(

@@ -1,0 +1,31 @@
+"""What a record adds to the read model of its poll."""
+
+from __future__ import annotations
+
+from bot.framework.permissions import make_button_filter
+from bot.framework.resources import make_action
+from bot.rendering.phrases import join_sentences
+from commands.common.context import Context
+from commands.polls import schemas
+from commands.polls.domain.details import PollDetails, RecordDetails
+from commands.polls.permissions import can_vote
+from commands.polls.views import records
+from storage.members.references import get_person_refs
+
+
+def make_attendance(ctx: Context, details: PollDetails, record: RecordDetails) -> schemas.RecordedAttendance:
+    """Convert who was present, and what an open record asks. The public gets only the number of those present."""
+    poll = details.poll
+    numbers = [attendee.number for attendee in record.attendees if not ctx.is_outsider]
+    people = get_person_refs(ctx, numbers)
+    buttons = records.make_response_buttons(poll, record) if can_vote(ctx, poll) else ()
+    return schemas.RecordedAttendance(
+        count=len(record.attendees),
+        present=[people[number] for number in numbers],
+        summary=ctx.localize(join_sentences(*records.format_attendance(poll, record, public=ctx.is_outsider))),
+        prospect=None
+        if details.outcome
+        else ctx.localize(records.format_prospect(details, record, public=ctx.is_outsider)),
+        note=ctx.localize(records.NO_VOTE_NOTICE if ctx.is_outsider else records.format_small_print(record)),
+        actions=[make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), buttons)],
+    )
