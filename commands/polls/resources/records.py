@@ -19,6 +19,8 @@ def make_attendance(ctx: Context, details: PollDetails, record: RecordDetails) -
     numbers = [attendee.number for attendee in record.attendees if not ctx.is_outsider]
     people = get_person_refs(ctx, numbers)
     buttons = records.make_response_buttons(poll, record) if can_vote(ctx, poll) else ()
+    if buttons and ctx.membership_or_none and ctx.membership.participant_number == poll.proposer_number:
+        buttons = (*records.make_next_step_buttons(poll), *buttons)
     return schemas.RecordedAttendance(
         count=len(record.attendees),
         present=[people[number] for number in numbers],

@@ -36,9 +36,7 @@ async def test_record_from_the_api_is_disputed_from_its_email(site: Site) -> Non
     await add_web_member(site)
     api = await create_api_client(site, ana)
     site.mail_server.take_emails()
-    record = await api.post(
-        "groups/harmattan/records", {"decision": "Rent the hall", "on": "2026-11-30", "present": ["all"]}
-    )
+    record = await api.post("records", {"decision": "Rent the hall", "on": "2026-11-30", "present": ["all"]})
     assert record["agreement"]["agreed_on"] == "2026-11-30"
     assert (record["attendance"]["count"], record["turnout"], record["result"]) == (2, None, None)
     await site.world.advance(hours=1)
@@ -50,4 +48,4 @@ async def test_record_from_the_api_is_disputed_from_its_email(site: Site) -> Non
     print(form.visible_text)
     await browser.click("Dispute", form, **{"f-text": "We agreed only to ask for a price"})
     await site.world.advance(days=4)
-    assert (await api.get("groups/harmattan/polls/P-1"))["outcome"]["label"] == "Disputed"
+    assert (await api.get("polls/P-1"))["outcome"]["label"] == "Disputed"

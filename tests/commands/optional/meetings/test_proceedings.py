@@ -42,10 +42,10 @@ async def test_chairing_a_meeting_takes_eight_clicks_and_one_sentence(world: Wor
         await member.click("Join speaker queue", on="M-1")
     for name in ("ben", "cleo", "dan"):
         assert f"{name} has the floor" in (await click("Next speaker")).get_post()
-    await click("Open consensus poll", expect="prompt")
+    await click("Record decision", expect="prompt")
     assert isinstance(world.last_response, Form)
     decided = await ana.submit_form(world.last_response, text="The islands get a tenth.")
-    assert "Agreed in a meeting." in decided.get_post()
+    assert "as recorded by" in decided.get_post()
     assert "2. Book the room" in (await click("2. Book the room")).get_post()
     await click("3. The summer school")
     ended = await click("Adjourn meeting")
