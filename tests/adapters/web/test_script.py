@@ -214,8 +214,8 @@ async def test_browser_zone_applies_until_the_member_sets_one(site: Site, ana: W
 
 async def test_refused_form_returns_with_its_values(site: Site, ana: WebClient) -> None:
     form = await ana.get("/harmattan/ask/meeting.decide")
-    page = await ana.click("Record decision", form, expect="refusal", **{"f-text": "June"})
-    assert "No meeting is in progress" in page.visible_text
+    page = await ana.click("Record decision", form, expect="refusal", **{"f-text": "June", "f-on": "2030-01-01"})
+    assert "is in the future" in page.visible_text
     assert re.search('value="June"|June</textarea>', page.text)
 
 

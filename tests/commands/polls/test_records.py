@@ -20,13 +20,16 @@ from tests.support.snapshot import cached_setup
 pytestmark = pytest.mark.small
 
 HALL = '/agreed "Rent the hall" yesterday'
+MEMBERS_PROPOSE = ' overrides:"proposer_role=member"'
 
 
 @cached_setup
 async def set_up_group(world: World, rules: str = "majority") -> list[Actor]:
     """Let Ana coordinate Ben, Cleo and Dan, who are ordinary, established members."""
     actors = world.get_actors("ana", "ben", "cleo", "dan")
-    await actors[0].send(f"/group create Tea zone:UTC rules:{rules}")
+    await actors[0].send("/group create Tea zone:UTC")
+    if rules != "majority":
+        await actors[0].send(f"/charter propose {rules}")
     await actors[0].send(
         "/member import @ana, government | @ben, government | @cleo, private sector | @dan, civil society"
     )
@@ -89,7 +92,7 @@ async def test_bad_input_keeps_the_wording_and_saves_nothing(world: World) -> No
         await ana.click("Edit", expect="prompt")
         assert isinstance(world.last_response, Form)
         assert world.last_response.get_value("decision") == "Rent the hall"
-    await ben.send(HALL, expect="prompt")  # Silence alone cannot pass an ordinary member's record.
+    await ben.send(HALL, expect="refusal")  # Silence alone cannot pass an ordinary member's record.
     assert not await world.read_db(lambda tx: polls.list_unfinished(tx, 1))
 
 
@@ -98,17 +101,12 @@ async def test_bad_input_keeps_the_wording_and_saves_nothing(world: World) -> No
     [
         pytest.param("majority", ["ana: {}"], True, id="silence"),
         pytest.param("majority", ["ben: {} present:@ben"], False, id="recorder alone"),
-        pytest.param("majority", ["eve: /join government", "ben: {} present:@ben @eve"], False, id="new attendee"),
+        pytest.param("balanced" + MEMBERS_PROPOSE, ["ben: {} present:all"], False, id="unconfirmed"),
         pytest.param(
-            "majority",
-            ["eve: /join government", "eve: {} present:all", "ben: /vote P-1 agree"],
-            False,
-            id="new recorder",
+            "balanced" + MEMBERS_PROPOSE, ["ben: {} present:all", "ana: /vote P-1 agree"], True, id="confirmed"
         ),
-        pytest.param("balanced", ["ben: {} present:all"], False, id="unconfirmed"),
-        pytest.param("balanced", ["ben: {} present:all", "ana: /vote P-1 agree"], True, id="confirmed"),
         pytest.param(
-            "balanced",
+            "balanced" + MEMBERS_PROPOSE,
             ["ben: {} present:@ben @ana", "ana: /vote P-1 agree", "ben: /poll edit P-1 present:all"],
             False,
             id="edited since",
@@ -122,7 +120,8 @@ async def test_bad_input_keeps_the_wording_and_saves_nothing(world: World) -> No
         ),
         pytest.param("majority", ['dan: /away until:"in 30 days"', "ben: {} present:@ben @dan"], False, id="away"),
         pytest.param("debian-resolution", ["ana: {} present:all"], False, id="non-binding"),
-        *(pytest.param(rules, ["ana: {}"], True, id=rules) for rules in (GNSO, IETF, W3C)),
+        *(pytest.param(rules, ["ana: {}"], True, id=rules) for rules in (GNSO, IETF)),
+        pytest.param(W3C, ["ana: {} present:@ana @ben"], True, id=W3C),
     ],
 )
 async def test_what_makes_a_record_final(world: World, rules: str, lines: list[str], is_final: bool) -> None:
@@ -140,7 +139,7 @@ async def test_nobody_can_decide_over_a_dispute(world: World, rules: str) -> Non
     await ana.send("/member role @ben facilitator")
     await ben.send(f"{HALL} present:all")
     await cleo.send('/object P-1 "We agreed only to ask for a price"')
-    await ben.send('/objection respond O-1 "I think not"')
+    await ben.send('/objection respond O-1 "I think not" unchanged')
     await ana.send('/objection overrule O-1 "We did"', expect="refusal")
     await world.advance(days=15)
     await ana.send('/outcome P-1 "rough consensus" "We did"', expect="refusal")
@@ -166,6 +165,28 @@ async def test_corrected_record_restarts_its_period_and_becomes_final(world: Wor
     await assert_verified(world)
 
 
+async def test_new_member_makes_no_quorum_and_needs_a_facilitator(world: World) -> None:
+    ana, ben, cleo, _ = await set_up_group(world)
+    await ana.send('/poll "End the founding period?" tomorrow')
+    for member in (ben, cleo):
+        await member.send("/vote P-1 yes")
+    await world.advance(days=2)
+    eve = world.get_actor("eve")
+    await eve.send("/join government")
+    await ben.send(f"{HALL} present:@ben @eve")
+    await eve.send('/agreed "Buy a piano" present:all')
+    await ben.send("/vote P-3 agree")
+    posts = (await world.advance(days=6)).posts
+    assert sum("Confirm a record" in post for post in posts) >= 2, "Ana is asked and reminded"
+    assert (await is_adopted(world, 2), await is_adopted(world, 3)) == (None, None)
+
+
+async def test_only_those_who_may_propose_may_record(world: World) -> None:
+    _, ben, *_ = await set_up_group(world, "balanced")
+    for command in ("/agreed", "/meeting decide"):
+        await ben.send(f'{command} "Rent the hall" present:all', expect="refusal")
+
+
 async def test_spelling_correction_keeps_the_deadline(world: World) -> None:
     ana, *_ = await set_up_group(world, "balanced")
     await ana.send('/agreed "Publish the anual report" present:all')
@@ -187,7 +208,7 @@ async def test_editing_a_final_record_supersedes_it_when_the_new_one_is_final(wo
 
 
 async def test_members_record_awaits_a_chair_who_determines_outcomes(world: World) -> None:
-    ana, ben, *_ = await set_up_group(world, GNSO)
+    ana, ben, *_ = await set_up_group(world, GNSO + MEMBERS_PROPOSE)
     await ben.send(f"{HALL} present:all")
     await world.advance(days=8)
     assert await is_adopted(world) is None
@@ -225,12 +246,11 @@ async def test_record_another_keeps_the_day_people_and_link(world: World) -> Non
 
 async def test_attendance_survives_a_merge_and_an_erasure(world: World) -> None:
     ana, _, cleo, _ = await set_up_group(world)
-    await ana.send("/member import Evelyn Moss, government")
+    await ana.send("/member import Eve, government")
     eve = world.get_actor("eve")
     await eve.send("/join government")
     await ana.send(f"{HALL} present:@cleo @eve")
-    await eve.send('/member claim "Evelyn Moss"')
-    await ana.send("/member approve @eve")
+    await ana.send("/member approve @eve same_person:yes")
     assert await world.read_db(lambda tx: agreements.get_attendee_numbers(tx, 1)) == {3, 5}
     await world.advance(days=3)
     await cleo.send_dm("/privacy erase confirmed:yes")

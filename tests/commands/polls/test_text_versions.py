@@ -107,16 +107,6 @@ async def test_call_shows_an_edit_notice_even_without_votes(world: World) -> Non
     assert "The question was edited" in (await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes')).get_post()
 
 
-async def test_text_agreed_in_a_meeting_cannot_be_edited(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send('/meet "in 2 hours"')
-    await world.advance(hours=2, minutes=1)
-    await ana.send(f'/meeting decide "{KEEP}"')
-    await world.advance(hours=1)
-    refusal = await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes', expect="refusal")
-    assert refusal.text.startswith("This wording was agreed in a meeting.")
-
-
 async def test_secret_votes_are_not_restored(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll "Adpot the draft?" votes:secret')

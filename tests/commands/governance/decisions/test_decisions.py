@@ -32,7 +32,7 @@ async def test_passed_poll_becomes_a_decision_immediately(world: World) -> None:
     for actor in (ana, ben):
         await actor.send("/vote P-1 yes")
     await world.advance(days=7)
-    assert "D-1 Adopt? Passed." in (await ben.send("/decision list")).text
+    assert "D-1 Adopt? Passed by vote" in (await ben.send("/decision list")).text
     assert "This poll was decided" in (await determine_outcome(ana, "consensus", expect="refusal")).text
     assert (await ben.send('/decision minority P-1 "Too soon"')).text == "Your minority view has been recorded."
     await ana.send('/decision status D-1 in-progress "With the editors"')
@@ -149,7 +149,7 @@ async def test_outcome_must_be_consistent_with_votes_and_objections(world: World
         "You have already determined the outcome."
         in (await determine_outcome(ana, "rough consensus", expect="refusal")).text
     )
-    assert "D-1 Adopt? Rough consensus." in (await ana.send("/decision list")).text
+    assert "D-1 Adopt? Rough consensus, as determined by ana." in (await ana.send("/decision list")).text
 
 
 async def test_silent_supporter_of_an_objection_does_not_count_as_in_favor(world: World) -> None:
@@ -175,7 +175,9 @@ async def test_outcome_of_a_hum_with_several_options_names_one(world: World) -> 
     assert response.text.startswith("Effect of the outcome"), response.text
     await ana.click("CBOR")
     assert "Rough consensus for CBOR. Determined by ana." in read_poll_card(world)
-    assert "D-1 Which encoding? Rough consensus for CBOR." in (await ben.send("/decision list")).text
+    assert (
+        "D-1 Which encoding? Rough consensus for CBOR, as determined by ana." in (await ben.send("/decision list")).text
+    )
     assert (await list_audit_facts(world, "decision.determined"))[0]["options"] == ["CBOR"]
 
 

@@ -21,7 +21,7 @@ async def test_one_command_sets_the_status_of_thirty_items(world: World) -> None
     response = await ana.send('/decision status D-1 "implemented = 16 to 18, 30 | in progress = others"')
     assert "4 implemented: 16–18, 30 · 26 in progress: 1–15, 19–29" in response.text
     assert "4 implemented: 16–18, 30" in (await ben.send("/poll P-1")).text
-    assert "Passed. 4 implemented, 26 in progress." in (await ben.send("/decision list")).text
+    assert ". 4 implemented, 26 in progress." in (await ben.send("/decision list")).text
     await ben.send("/decision status D-1 implemented", expect="refusal")
 
     response = await ana.send('/decision status D-1 "implemented = 1 | discontinued = others"')

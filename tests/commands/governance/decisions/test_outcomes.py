@@ -198,7 +198,7 @@ async def test_appeal_continues_when_another_challenger_accepts_the_response(wor
     await ana.send('/decision respond D-1 "It is right"')
     await dan.send('/decision appeal D-1 "Ask others"')
     await eve.send("/decision accept D-1")
-    assert "Rough consensus (under appeal)." in await read_reply(eve, "/decision list")
+    assert "Rough consensus (under appeal), as determined" in await read_reply(eve, "/decision list")
     await ben.send('/appeal decide D-1 confirmed "All were heard"')
 
 
@@ -210,7 +210,7 @@ async def test_charter_change_needs_no_determination(world: World) -> None:
     assert (await world.advance(days=28)).get_poll_outcome().startswith("Passed.")
 
 
-async def test_minutes_list_passed_and_rejected_proposals_as_decisions(world: World) -> None:
+async def test_minutes_list_only_undisputed_records_as_decisions(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send('/meet "Call" "in 1 hour"')
     await world.advance(hours=1)
@@ -225,8 +225,8 @@ async def test_minutes_list_passed_and_rejected_proposals_as_decisions(world: Wo
     await world.advance(days=10)
     decisions, _, agenda_items = (await read_reply(ben, "/meeting show M-1 text")).partition("Any other business")
     assert "Plant trees" in decisions
-    assert "Sell the hall" in decisions
-    assert "Rejected. 2 agreed, but 1 objection remains open." in agenda_items
+    assert "Sell the hall" not in decisions
+    assert "Disputed. No decision." in agenda_items
 
 
 async def test_non_binding_polls_elections_and_scored_polls_have_their_own_wording(world: World) -> None:

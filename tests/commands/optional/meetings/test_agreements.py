@@ -25,7 +25,9 @@ async def test_decision_is_recorded_the_day_after_its_meeting(world: World, line
     await ana.send(line)
     assert "3 of 4 present" in (await ana.send("/poll show P-1")).text
     minutes = (await ana.send("/meeting show M-1")).text
-    assert minutes.count("Rent the hall. Agreed on Tue 1 Dec, as recorded by ana.") == 1
+    assert minutes.count("Rent the hall. Agreed on Tue 1 Dec, as recorded by ana.") == 2, (
+        "under Decisions, and under its item"
+    )
 
 
 # Comments on an earlier call

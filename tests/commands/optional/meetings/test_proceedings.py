@@ -53,8 +53,8 @@ async def test_chairing_a_meeting_takes_eight_clicks_and_one_sentence(world: Wor
     assert len(clicked) == 8, clicked
     minutes = (await dan.send("/minutes")).text
     assert (
-        "1. Adopt the budget? ⟦P-1⟧\nAgreed: The islands get a tenth. Objections may be raised until Thu"
-        " 10 Dec." in minutes
+        "1. Adopt the budget? ⟦P-1⟧\nThe islands get a tenth. Agreed on Thu 3 Dec, as recorded by ana."
+        " It can be disputed until Tue 8 Dec." in minutes
     )
     assert "Chaired by ana." in minutes
 
@@ -132,7 +132,7 @@ async def test_simultaneous_clicks_by_two_facilitators_advance_once(world: World
         "A poll on this question is already open."
         in (await ben.send('/meeting decide "We buy beds"', expect="refusal")).text
     )
-    assert "poll posted" in (await ben.click("Post anyway")).text
+    assert "Recorded" in (await ben.click("Post anyway")).text
 
     page = "\n".join(f"{number}. *Cleo* <!channel> @everyone said: _more_ beds" for number in range(80))
     note_form = await dan.open_form("/minutes add")
