@@ -139,3 +139,9 @@ async def test_schedules_are_derived_from_the_date(chair: WebClient, browser: Br
         await journey.check_page()
         await journey.press("Set reminder")
         await expect(journey.page.locator(".reminders")).to_contain_text("last Friday")
+
+
+async def test_quick_poll_asks_for_a_ranking(chair: WebClient, browser: Browser) -> None:
+    async with open_journey(browser, chair, f"{NEW_POLL_PATH}?method=choice") as journey:
+        await journey.page.get_by_label("People choose").select_option("ranked")
+        await expect(journey.page.locator("#preview")).to_contain_text("Rank options")

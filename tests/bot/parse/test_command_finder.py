@@ -231,13 +231,14 @@ def test_system_commands_cannot_be_typed() -> None:
                 assert ENGINE.parser.find_command(path).signature is not spec
 
 
-def test_there_are_fourteen_slash_commands() -> None:
+def test_only_everyday_commands_have_a_slash_name() -> None:
     names = {signature.command.get_slash_name() for signature in ENGINE.signatures.values()}
     assert sorted(names - {""}) == [
         "action",
+        "agreed",
         "apologies",
         "away",
-        "call",
+        "consensus",
         "help",
         "inbox",
         "join",

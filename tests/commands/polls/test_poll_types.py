@@ -62,5 +62,5 @@ async def test_new_menu_says_what_each_way_does(world: World, preset: str, vote:
 
 async def test_new_menu_promises_no_silence_under_the_groups_own_quorum(world: World) -> None:
     ana, *_ = await create_group(world)
-    await ana.send("/charter quorum 3/4")
+    await ana.send("/charter quorum half")
     assert "Consensus: Needs support" in (await ana.send("/new")).text

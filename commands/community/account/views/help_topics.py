@@ -39,7 +39,7 @@ OVERVIEW_ROWS = (
             button_for(Text("New…"), ShowNewMenu),
             other_ways=(
                 (Text("Find consensus"), Text('/consensus "Meet monthly?"')),
-                (Text("Record a decision"), Text('/agreed "Rent the hall"')),
+                (Text("Record a decision"), Text('/agreed "Rent the hall" present:@Luz')),
             ),
         ),
         HelpRow(
@@ -114,7 +114,7 @@ HELP_TERMS = (
     HelpTerm(
         Text("Consensus"),
         Text("A consensus poll asks whether anyone objects. Its card says whether silence counts as agreement."),
-        Text('/call "Adopt the draft" friday'),
+        Text('/consensus "Meet monthly?"'),
     ),
     HelpTerm(
         Text("Abstain"),
