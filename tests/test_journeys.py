@@ -88,17 +88,23 @@ async def test_slack_action_item_is_assigned_and_completed(slack: SlackRig) -> N
     assert "Draft the summary" in (await ana.run_command("action list state:done")).block_text
 
 
-async def test_slack_rotation_gives_everyone_a_turn(slack: SlackRig) -> None:
-    ana, _ = await create_slack_group(slack)
-    await ana.run_command('rotation create "scribe" "every monday"')
+async def test_slack_facilitator_rotates_across_stakeholder_groups(slack: SlackRig) -> None:
+    ana = add_slack_user(slack.slack, slack.deliver, "ana")
+    ben = add_slack_user(slack.slack, slack.deliver, "ben")
+    await ana.run_command('group create "Tea"')
+    await ana.run_command("join civil society")
+    await ben.run_command("join government")
+    await ana.run_command('rotation create facilitator "every monday"')
+    await ben.run_command("rotation volunteer")
 
-    holders = []
-    for _ in range(2):
-        await slack.advance(weeks=1)
-        overview = slack.get_message("Scribe").block_text
-        holders += [name for name in ("Ana", "Ben") if name in overview]
+    await slack.advance(weeks=1)
+    assert "Ben (government)* facilitates" in slack.get_message("facilitates").block_text
+    await slack.advance(weeks=1)
+    assert "Ana (civil society)* facilitates" in slack.get_message("Thank you, Ben").block_text
 
-    assert sorted(holders) == ["Ana", "Ben"]
+    balance = (await ben.run_command("rotation show")).block_text
+    assert "Government: 1" in balance
+    assert "Civil society: 1" in balance
 
 
 async def test_slack_reminder_arrives_on_time(slack: SlackRig) -> None:
@@ -187,17 +193,19 @@ async def test_discord_action_item_is_assigned_and_completed(discord: Simulation
     assert "Draft the summary" in (await ana.run_command("action list", state="done")).text
 
 
-async def test_discord_rotation_gives_everyone_a_turn(discord: Simulation) -> None:
-    ana, _ = await create_discord_group(discord)
-    await ana.run_command("rotation create", role="scribe", every="every monday")
+async def test_discord_facilitator_rotates_across_stakeholder_groups(discord: Simulation) -> None:
+    ana, ben = await create_discord_group(discord)
+    await ana.run_command("rotation create", role="facilitator", every="every monday")
+    await ben.run_line("rotation volunteer")
 
-    holders = []
-    for _ in range(2):
-        await discord.advance(weeks=1)
-        overview = get_text(discord.get_message("Scribe"))
-        holders += [name for name in ("Ana", "Ben") if name in overview]
+    await discord.advance(weeks=1)
+    assert discord.has_message("Ben (government)** facilitates")
+    await discord.advance(weeks=1)
+    assert discord.has_message("Ana (civil society)** facilitates")
 
-    assert sorted(holders) == ["Ana", "Ben"]
+    balance = (await ben.run_command("rotation show")).text
+    assert "Government: 1" in balance
+    assert "Civil society: 1" in balance
 
 
 async def test_discord_reminder_arrives_on_time(discord: Simulation) -> None:

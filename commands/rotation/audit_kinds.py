@@ -53,9 +53,7 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         Text("Request to take over a turn declined"), visibility=AuditVisibility.PUBLIC
     ),
     TurnAudit.SWAPPED: OrdinaryAct(Text("Rotation turns swapped"), visibility=AuditVisibility.PUBLIC),
-    TurnAudit.TAKEN_OVER: OrdinaryAct(
-        Text("Rotation turn taken over by the backup"), visibility=AuditVisibility.PUBLIC
-    ),
+    TurnAudit.TAKEN_OVER: OrdinaryAct(Text("Rotation turn taken over"), visibility=AuditVisibility.PUBLIC),
     TurnAudit.OVERRIDDEN: PrivilegedAct(
         Text("Rotation turn reassigned"),
         lambda n: Plural("{n} rotation turn reassigned", "{n} rotation turns reassigned", n=n),

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import partial
 
@@ -87,7 +86,7 @@ def get_turn(ctx: Context, command: commands.ShowRotation, key: schemas.TurnKey)
     turn = entities.get_turn(ctx, key.turn, is_key=False)
     if turn.ends_at < ctx.visible_since:
         raise not_found_error(Text("That turn was not found in this group."))
-    return _convert_turns(ctx, [turn])[0]
+    return _convert_turns(ctx, [turn], plans.load_state(ctx, turn.rotation))[0]
 
 
 def _to_schema(
@@ -102,8 +101,7 @@ def _to_schema(
         and turn.state != TurnStatus.CANCELLED
         and turn.ends_at >= ctx.visible_since
     ]
-    counts = Counter(holder.stakeholder_id for turn in state.served_turns for holder in turn.holders)
-    active_ids = {member.stakeholder_id for member in state.reachable_pool_members}
+    counts = state.turn_counts
     reason = plans.get_override_reason(ctx.tx, selected) if selected and not ctx.sees_only_public_content else ""
     return schemas.Rotation(
         id=rotation.short_id,
@@ -118,13 +116,16 @@ def _to_schema(
         order_explanation=[ctx.localize(sentence) for sentence in plans.explain_order(ctx, state)],
         announces_handovers=rotation.announces_handovers,
         sharing=rotation.turn_sharing,
-        turns=_convert_turns(ctx, [*started[-STARTED_TURNS_SHOWN:], *state.upcoming_turns[:UPCOMING_TURNS_SHOWN]]),
-        selected_turn=_convert_turns(ctx, [selected], reason)[0] if selected else None,
+        turns=_convert_turns(
+            ctx, [*started[-STARTED_TURNS_SHOWN:], *state.upcoming_turns[:UPCOMING_TURNS_SHOWN]], state
+        ),
+        selected_turn=_convert_turns(ctx, [selected], state, reason)[0] if selected else None,
         shares=[
             schemas.TurnShare(stakeholder_group=ref, turn_count=counts[ref.id])
             for ref in get_stakeholder_group_refs(ctx).values()
-            if ref.id in active_ids or counts[ref.id]
+            if ref.id in counts
         ],
+        turn_count_without_stakeholder_group=counts.get(None),
         actions=list_allowed_actions(ctx, _list_rotation_buttons(ctx, rotation)),
     )
 
@@ -143,10 +144,14 @@ def _list_rotation_buttons(ctx: Context, rotation: Rotation) -> Iterator[Button]
         yield labels.make_end_button(rotation)
 
 
-def _list_turn_buttons(ctx: Context, turn: Turn) -> Iterator[Button]:
+def _list_turn_buttons(ctx: Context, turn: Turn, state: RotationState | None) -> Iterator[Button]:
     if ctx.membership_or_none is None:
         return
-    yield from labels.list_own_turn_buttons(turn, ctx.membership.participant_number, ctx.now, Text("Decline"))
+    number = ctx.membership.participant_number
+    if state and permissions.can_volunteer(ctx, turn, state):
+        yield button_for(Text("Volunteer"), partial(commands.ConfirmTurn, turn=turn), turn.group_id)
+    elif not turn.find_volunteer(number) or passes_guard(permissions.require_can_accept, ctx, turn):
+        yield from labels.list_own_turn_buttons(turn, number, ctx.now, names_day=False)
     if ctx.is_coordinator and passes_guard(permissions.require_unfinished_turn, ctx, turn):
         yield button_for(Text("Assign turn"), partial(commands.OverrideTurn, turn=turn), turn.group_id)
 
@@ -156,7 +161,10 @@ def _get_state(turn: Turn) -> TurnState:
     return _STATES.get(turn.state, TurnState.CONFIRMED if is_confirmed else TurnState.PLANNED)
 
 
-def _convert_turns(ctx: Context, rows: Sequence[Turn], override_reason: str = "") -> list[schemas.Turn]:
+def _convert_turns(
+    ctx: Context, rows: Sequence[Turn], state: RotationState | None = None, override_reason: str = ""
+) -> list[schemas.Turn]:
+    """Convert turns. Volunteering is offered only if their rotation's `state` is given."""
     refs = get_stakeholder_group_refs(ctx) if rows else {}
 
     def make_ref(participant: Participant, stakeholder_id: int | None = None) -> PersonRef:
@@ -169,6 +177,7 @@ def _convert_turns(ctx: Context, rows: Sequence[Turn], override_reason: str = ""
     return [
         schemas.Turn(
             id=turn.short_id,
+            rotation_id=turn.rotation.short_id,
             role_label=ctx.localize(labels.format_role_label(turn.rotation.role)),
             is_facilitation=turn.rotation.role == FACILITATOR_ROLE_NAME,
             state=_get_state(turn),
@@ -178,7 +187,7 @@ def _convert_turns(ctx: Context, rows: Sequence[Turn], override_reason: str = ""
             holders=[make_ref(holder.participant, holder.stakeholder_id) for holder in turn.holders],
             backup=make_ref(turn.backup) if turn.backup and not ctx.sees_only_public_content else None,
             explanation=ctx.localize(overview.explain_choice_of_holders(turn, override_reason)),
-            actions=list_allowed_actions(ctx, _list_turn_buttons(ctx, turn)),
+            actions=list_allowed_actions(ctx, _list_turn_buttons(ctx, turn, state)),
         )
         for turn in rows
     ]
@@ -191,6 +200,7 @@ RESOURCES = (
     Query("turns", commands.ShowRotation, list_turns, Filters),
     Query("turns/{turn}", commands.ShowRotation, get_turn, schemas.TurnKey),
     Mutation("rotations/{rotation}/optout", commands.OptOutOfRotation, returns="rotations/{rotation}"),
+    Mutation("rotations/{rotation}/volunteer", commands.VolunteerForTurn, returns="rotations/{rotation}"),
     Mutation("turns/{turn}/accept", commands.ConfirmTurn, returns="turns/{turn}"),
     Mutation("turns/{turn}/decline", commands.DeclineTurn, returns="turns/{turn}"),
     Mutation("turns/{turn}/swap", commands.SwapTurn, returns="turns/{turn}"),

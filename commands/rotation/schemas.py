@@ -35,6 +35,7 @@ class Turn(Exportable):
     """A turn in a rotation."""
 
     id: str
+    rotation_id: str
     role_label: str
     is_facilitation: bool
     state: TurnState
@@ -107,6 +108,9 @@ class Rotation(Schema):
     selected_turn: Turn | None
     """The turn whose id was given instead of the rotation's."""
     shares: list[TurnShare]
+    """Empty while fewer than two stakeholder groups have participants."""
+    turn_count_without_stakeholder_group: int | None
+    """The turns of the members without a stakeholder group, if they count as one more group."""
     actions: list[Action]
 
 

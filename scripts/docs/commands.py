@@ -65,7 +65,7 @@ AUDIENCE_OVERRIDES = {
     "decision accept": "the challenger",
     "decision appeal": "the challenger",
     "appeal decide": "neutral facilitators",
-    "rotation accept": "the member who is offered the turn",
+    "rotation accept": "the member who is offered the turn, or a volunteer",
     "rotation decline": "the member who is offered the turn",
     "rotation swap": "the holder of the turn",
     **{f"action {verb}": _ASSIGNEE for verb in ("edit", "done", "assign", "reopen")},

@@ -6,6 +6,7 @@ A former holder keeps a row that says why they lost the turn. Only assignments t
 from collections.abc import Hashable
 from datetime import datetime
 from enum import StrEnum
+from itertools import pairwise
 from typing import Final
 
 import sqlalchemy as sa
@@ -74,6 +75,10 @@ class AssigneeStatus(StrEnum):
     SWAPPED = "swapped"
     TAKEN_OVER = "taken_over"
     """They did not answer, and the backup took it."""
+    DISPLACED = "displaced"
+    """They had not answered when somebody volunteered. The turn's next assignment is that volunteer's."""
+    RECLAIMED = "reclaimed"
+    """They volunteered, and the displaced holder took it back."""
     OVERRIDDEN = "overridden"
     """A coordinator chose somebody else."""
     UNAVAILABLE = "unavailable"
@@ -111,6 +116,11 @@ class TurnAssignment(Model, table=True):
     def holds_turn(self) -> bool:
         """Whether they hold the turn now."""
         return self.state in _HOLDING_STATUSES
+
+    @property
+    def as_turn_holder(self) -> TurnHolder:
+        """The participant, with the stakeholder group and the region for which the turn counts."""
+        return TurnHolder(self.participant_number, self.stakeholder_id, self.region)
 
     def set_state(self, state: AssigneeStatus, now: datetime) -> None:
         """Change its status, and record when."""
@@ -217,6 +227,21 @@ class Turn(Model, table=True):
             if not assignee.holds_turn and assignee.state != AssigneeStatus.DECLINED_AS_BACKUP
         )
         return max(former_holders, key=lambda assignee: assignee.changed_at, default=None)
+
+    @property
+    def displacements(self) -> list[tuple[TurnAssignment, TurnAssignment]]:
+        """The assignment of each displaced holder, paired with that of the volunteer."""
+        return [pair for pair in pairwise(self.assignments) if pair[0].state == AssigneeStatus.DISPLACED]
+
+    def find_volunteer(self, participant: ParticipantNumber) -> TurnAssignment | None:
+        """Return the volunteer who now holds the turn in a participant's place, or None."""
+        own = self.find_assignment(participant)
+        return next((new for old, new in self.displacements if old is own and new in self.holders), None)
+
+    def find_displaced(self, participant: ParticipantNumber) -> TurnAssignment | None:
+        """Return whom a participant displaced, if their latest assignment is a volunteer's."""
+        own = self.find_assignment(participant)
+        return next((old for old, new in self.displacements if new is own), None)
 
     def find_assignment(self, participant: ParticipantNumber) -> TurnAssignment | None:
         """Return a participant's latest assignment to this turn, or None."""
@@ -360,6 +385,19 @@ def release_assignee(
     """Take a turn from its holder, and cancel the swap requests that involve it."""
     holder.set_state(state, now)
     turn.mark_changed(now)
+    cancel_swap_requests(session, turn.id)
+
+
+def add_volunteer(
+    session: Session, turn: Turn, volunteer: TurnHolder, displaced: TurnAssignment | None, now: datetime
+) -> None:
+    """Give a turn to a volunteer, in a vacancy or in place of a holder, who becomes the backup."""
+    if displaced is not None:
+        # In a shared turn, only the order of the rows says who took whose place.
+        turn.assignments.remove(displaced)
+        turn.add_assignment(displaced.as_turn_holder, AssigneeStatus.DISPLACED, now)
+        set_backup(session, turn, displaced.participant_number, now)
+    turn.add_assignment(volunteer, AssigneeStatus.CONFIRMED, now)
     cancel_swap_requests(session, turn.id)
 
 

@@ -76,3 +76,16 @@ def find_next_facilitator_turn(candidates: Iterable[Turn]) -> Turn | None:
     upcoming = (turn for turn in candidates if turn.is_upcoming and turn.rotation.role == FACILITATOR_ROLE_NAME)
     turn = min(upcoming, key=lambda turn: turn.starts_at, default=None)
     return turn if turn and turn.holders else None
+
+
+def find_group_turn(candidates: Iterable[Turn], stakeholder_id: int | None) -> tuple[str, datetime] | None:
+    """Return a stakeholder group's name and the start of the first of these turns that it holds, or None."""
+    return next(
+        (
+            (holder.stakeholder.name, turn.starts_at)
+            for turn in candidates
+            for holder in turn.holders
+            if holder.stakeholder and holder.stakeholder_id == stakeholder_id
+        ),
+        None,
+    )

@@ -25,7 +25,11 @@ def undo_end_rotation(ctx: Context, saved: EndedRotation) -> Reply:
     return Reply.from_text(Text("The rotation has been resumed."))
 
 
-@router.command(guards={"rotation": permissions.require_active_rotation}, undo=undo_end_rotation)
+@router.command(
+    guards={"rotation": permissions.require_active_rotation},
+    undo=undo_end_rotation,
+    is_implied_target=permissions.is_active_rotation,
+)
 def end_rotation(ctx: Context, command: EndRotation) -> Reply:
     """End a rotation, and name the holders who will not hear of it."""
     rotation = command.rotation

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from functools import partial
 
-from bot.blocks import Block, Button
+from bot.blocks import Button
 from bot.contracts.interactions import Reply
-from bot.domain.members import Role
+from bot.framework.calls import button_for
+from bot.framework.feature import passes_guard
 from bot.framework.router import CommandRouter
-from bot.i18n import ShortDay, Text
+from bot.i18n import Text
 from commands.common.context import Context
-from commands.rotation.commands import RotationSection, ShowRotation
+from commands.rotation import permissions
+from commands.rotation.commands import OverrideTurn, RotationSection, ShowRotation
 from commands.rotation.domain.confirmation import TurnOfferKind, find_turn_offer_kind
+from commands.rotation.domain.plan import RotationState
 from commands.rotation.selectors import plans
 from commands.rotation.views import labels, overview
 from storage.rotation import rotations
@@ -37,39 +41,53 @@ def show_rotation(ctx: Context, command: ShowRotation) -> Reply:
     active = [target] if target else rotations.list_active(ctx.tx, ctx.group.id)
     if command.section is RotationSection.ORDER and len(active) == 1:
         return _explain_turn_order(ctx, active[0])
-    is_coordinator = ctx.membership_or_none is not None and ctx.membership.effective_role is Role.COORDINATOR
     if not active:
-        return overview.render_no_rotation(ctx.group.id, is_coordinator=is_coordinator)
-    next_turns = plans.find_own_next_turns(ctx, plans.load_active_states(ctx))
-    blocks: list[Block] = []
-    for rotation in active:
-        remaining = plans.list_remaining_turns(ctx.tx, rotation)[: overview.MAX_TURNS_SHOWN]
-        blocks += overview.render_rotation(
-            rotation,
-            remaining,
-            _list_buttons_for_next_duty(ctx, remaining),
-            plans.describe_schedule(ctx, rotation),
-            next_turn=next_turns.get(rotation.key),
-            is_opted_out=plans.find_opt_out(ctx, rotation),
-            shows_cover=not ctx.is_outsider,
-            is_coordinator=is_coordinator,
+        return overview.render_no_rotation(ctx.group.id, is_coordinator=ctx.is_coordinator)
+    states = plans.load_active_states(ctx)
+    next_turns = plans.find_own_next_turns(ctx, states)
+    shown = [state for state in states if state.rotation in active] or plans.load_states(ctx, ctx.group, active)
+    return Reply.from_parts(
+        overview.render_rotation(
+            state,
+            counts,
+            _list_buttons(ctx, state),
+            plans.describe_schedule(ctx, state.rotation),
+            plans.explain_vacancies(ctx, state),
+            next_turn=next_turns.get(state.rotation.key),
+            shows_answers=not ctx.is_outsider,
         )
-    return Reply(tuple(blocks))
+        for state, counts in zip(shown, plans.count_served_turns(ctx, shown), strict=True)
+    )
 
 
-def _list_buttons_for_next_duty(ctx: Context, remaining: Sequence[Turn]) -> list[Button]:
+def _list_buttons(ctx: Context, state: RotationState) -> list[Button]:
+    """List what the caller can do about a rotation, beginning with any turn that they can take."""
+    rotation = state.rotation
+    shown = overview.list_shown_turns(state)
+    buttons = [labels.make_volunteer_button(turn) for turn in shown if permissions.can_volunteer(ctx, turn, state)]
+    buttons += _list_buttons_for_next_duty(ctx, shown)
+    buttons.append(labels.make_explain_button(rotation.group_id, Text("Explain turn order"), rotation.key))
+    if (is_opted_out := plans.find_opt_out(ctx, rotation)) is not None:
+        buttons.append(labels.make_opt_out_button(rotation, rejoin=is_opted_out))
+    if ctx.is_coordinator and not rotation.has_ended:
+        buttons.append(labels.make_edit_button(rotation))
+        if shown:
+            buttons.append(button_for(Text("Assign turn"), partial(OverrideTurn, turn=shown[0]), rotation.group_id))
+            buttons.append(labels.make_skip_button(rotation))
+        buttons.append(labels.make_end_button(rotation))
+    return buttons
+
+
+def _list_buttons_for_next_duty(ctx: Context, remaining: Sequence[Turn]) -> Iterator[Button]:
     if ctx.membership_or_none is None:
-        return []
+        return
     number = ctx.membership.participant_number
     for turn in remaining:
         if find_turn_offer_kind(turn, number, ctx.now) not in (None, TurnOfferKind.RECLAIM):
-            label = (
-                Text("Decline turn: {day}", day=ShortDay(turn.starts_at))
-                if turn.is_upcoming
-                else Text("Decline current turn")
-            )
-            return labels.list_own_turn_buttons(turn, number, ctx.now, label)
-    return []
+            yield from labels.list_own_turn_buttons(turn, number, ctx.now, names_day=True)
+            return
+        if turn.find_volunteer(number) and passes_guard(permissions.require_can_accept, ctx, turn):
+            yield labels.make_keep_button(turn)
 
 
 def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
@@ -81,6 +99,11 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
     state, next_turn = plans.load_state_with_next_turn(ctx, target.rotation if isinstance(target, Turn) else target)
     own_buttons = _list_buttons_for_next_duty(ctx, [turn, *state.turns] if turn else state.turns)
     explanation = plans.explain_order(ctx, state)
+    explanation += (
+        Text("{text} Backup: {backup}.", text=labels.format_turn(first), backup=first.backup.name)
+        for first in overview.list_shown_turns(state)[:1]
+        if first.backup and not ctx.sees_only_public_content
+    )
     if next_turn:
         explanation.append(labels.format_next_turn(next_turn))
     if turn:
@@ -90,10 +113,10 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
     blocks = overview.render_order_explanation(
         state.rotation,
         state.upcoming_turns[:TURNS_SHOWN_IN_ORDER_EXPLANATION],
-        plans.count_served_turns(ctx, state),
+        plans.count_served_turns(ctx, [state])[0],
         explanation,
         schedule,
-        own_buttons,
+        list(own_buttons),
     )
     item = overview.make_turn_list_item(turn) if turn else overview.make_rotation_list_item(state.rotation, schedule)
     return Reply(blocks, list_item=item)

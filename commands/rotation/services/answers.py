@@ -1,4 +1,4 @@
-"""Accepting and declining a turn, as its holder or its backup."""
+"""Accepting and declining a turn, as its holder, its backup or a volunteer."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from commands.rotation import permissions
 from commands.rotation.domain import confirmation
 from commands.rotation.domain.confirmation import TurnOfferKind
 from commands.rotation.selectors.entities import get_pool_member
+from commands.rotation.selectors.plans import load_state
 from commands.rotation.services import planning
 from storage import audit
 from storage.account import change_notices, notifications
@@ -48,24 +49,50 @@ def confirm_own_turn(ctx: Context, turn: Turn, holder: TurnAssignment) -> None:
 
 
 def take_over_turn(ctx: Context, turn: Turn, kind: TurnOfferKind) -> None:
-    """Give the turn to the caller, as its backup or after declining it, in a vacancy or in place of a holder."""
+    """Give the turn to the caller, as its backup or its former holder, in a vacancy or in place of a holder."""
     number = ctx.membership.participant_number
     member = get_pool_member(ctx, turn.rotation, number)
-    permissions.require_can_serve(ctx, turn, member)
-    replaced = (
-        confirmation.list_replaceable_holders(turn, ctx.now)[:1] if kind is TurnOfferKind.BACKUP else turn.holders[-1:]
-    )
-    if confirmation.has_vacancy(turn):
+    permissions.require_can_be_assigned(ctx, turn, member)
+    if kind is TurnOfferKind.RECLAIM and (volunteer := turn.find_volunteer(number)):
+        replaced = [(volunteer, AssigneeStatus.RECLAIMED)]
+    elif confirmation.has_vacancy(turn):
         replaced = []
+    elif kind is TurnOfferKind.BACKUP:
+        holder, *_ = confirmation.list_replaceable_holders(turn, ctx.now)
+        replaced = [(holder, _STATUS_AFTER_COVER[holder.state])]
+    else:
+        replaced = [(holder, AssigneeStatus.UNAVAILABLE) for holder in turn.holders[-1:]]
     permissions.require_not_assigned(turn, member)
     audit.log_event(
-        ctx, TurnAudit.TAKEN_OVER, turn, {"previous": [holder.participant_number for holder in replaced], "new": number}
+        ctx,
+        TurnAudit.TAKEN_OVER,
+        turn,
+        {"previous": [holder.participant_number for holder, _ in replaced], "new": number},
     )
     with planning.replan_on_exit(ctx):
-        for former in replaced:
-            status = _STATUS_AFTER_COVER[former.state] if kind is TurnOfferKind.BACKUP else AssigneeStatus.UNAVAILABLE
+        for former, status in replaced:
             turns.release_assignee(ctx.tx, turn, former, status, ctx.now)
         turn.add_assignment(member.as_turn_holder, AssigneeStatus.CONFIRMED, ctx.now)
+
+
+def volunteer_for_turn(ctx: Context, turn: Turn) -> None:
+    """Give a rotation's next turn to the caller. The holder whom they displace becomes its backup.
+
+    Raises:
+        CommandError: The caller cannot volunteer for it.
+    """
+    number = ctx.membership.participant_number
+    state = load_state(ctx, turn.rotation)
+    displaced = permissions.require_can_volunteer(ctx, turn, state)
+    audit.log_event(
+        ctx,
+        TurnAudit.TAKEN_OVER,
+        turn,
+        {"previous": [displaced.participant_number] if displaced else [], "new": number},
+    )
+    with planning.replan_on_exit(ctx):
+        planning.mark_planned_turn_as_assigned(ctx, turn)
+        turns.add_volunteer(ctx.tx, turn, state.members_by_number[number].as_turn_holder, displaced, ctx.now)
 
 
 def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> None:
@@ -93,6 +120,8 @@ def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> 
         elif holder:
             planning.mark_planned_turn_as_assigned(ctx, turn)
             turns.release_assignee(tx, turn, holder, AssigneeStatus.DECLINED, ctx.now)
+            if displaced := turn.find_displaced(number):  # A shared turn may have another backup by now.
+                turns.set_backup(tx, turn, displaced.participant_number, ctx.now)
         if is_asked_as_backup:
             member = get_pool_member(ctx, turn.rotation, number)
             turn.add_assignment(member.as_turn_holder, AssigneeStatus.DECLINED_AS_BACKUP, ctx.now)

@@ -39,14 +39,13 @@ class TurnOverride:
 
 
 def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef | None, reason: str) -> TurnOverride:
-    """Offer a turn to a member, in a vacancy or in place of a holder.
+    """Offer a turn to a member, in a vacancy or in place of a holder. Assigning oneself counts as accepting.
 
     Raises:
         CommandError: The member cannot take the turn, or the person to be replaced does not hold it.
     """
     member = entities.get_member_available_for_turn(ctx, turn, who)
     former = _list_replaced_holders(ctx, turn, replaces)
-    permissions.require_not_assigned(turn, member)
     facts: dict[str, AuditValue] = {
         "previous": [holder.participant_number for holder in former],
         "new": member.participant_number,
@@ -63,8 +62,13 @@ def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef 
         planning.mark_planned_turn_as_assigned(ctx, turn)
         for holder in former:
             turns.release_assignee(ctx.tx, turn, holder, AssigneeStatus.OVERRIDDEN, ctx.now)
-        turn.add_assignment(member.as_turn_holder, AssigneeStatus.AWAITING_CONFIRMATION, ctx.now)
+        turn.add_assignment(member.as_turn_holder, _get_initial_status(ctx, member.participant_number), ctx.now)
     return override
+
+
+def _get_initial_status(ctx: Context, number: ParticipantNumber) -> AssigneeStatus:
+    is_own = number == ctx.membership.participant_number
+    return AssigneeStatus.CONFIRMED if is_own else AssigneeStatus.AWAITING_CONFIRMATION
 
 
 def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
@@ -76,7 +80,7 @@ def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
     turn = ctx.tx.get_one(Turn, saved.turn_id)
     permissions.require_unfinished_turn(ctx, turn)
     holder = turn.find_holder(saved.new_number)
-    if holder is None or holder.state != AssigneeStatus.AWAITING_CONFIRMATION:
+    if holder is None or holder.state != _get_initial_status(ctx, saved.new_number):
         raise undo_conflict_error()
     person_id = notifications.find_participant_person_id(ctx.tx, turn.group_id, saved.new_number)
     has_heard = person_id is not None and any(
@@ -86,7 +90,7 @@ def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
     with planning.replan_on_exit(ctx):
         for number, state in saved.former_states.items():
             member = entities.get_pool_member(ctx, turn.rotation, number)
-            permissions.require_can_serve(ctx, turn, member)
+            permissions.require_can_be_assigned(ctx, turn, member)
             former = turn.find_assignment(number)
             if former is None or former.state != AssigneeStatus.OVERRIDDEN or member.is_opted_out:
                 raise undo_conflict_error()

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
 from bot.blocks import Button
 from bot.framework.calls import button_for, unparsed
-from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, StakeholderName, Text, join_and, verbatim_text
+from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, StakeholderName, Text, join_and, to_text, verbatim_text
 from bot.ids import ParticipantNumber
-from bot.rendering.phrases import with_label
+from bot.rendering.phrases import join_sentences, with_label
+from bot.rendering.role_labels import capitalize_first
 from commands.rotation.commands import (
     ConfirmTurn,
     CreateRotation,
@@ -32,9 +34,9 @@ from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnSta
 
 
 def format_names(holders: Sequence[TurnAssignment]) -> LazyText:
-    """Join the names of a turn's holders."""
+    """Join the names of a turn's holders, or say that it has none."""
     if not holders:
-        return Text("no one")
+        return Text("Not yet assigned")
     return Text("{names}", names=join_and(*(holder.participant.name for holder in holders)))
 
 
@@ -83,15 +85,10 @@ def describe_recurrence(rotation: Rotation) -> LazyText:
     return Text("with every meeting") if rotation.follows_meetings else rotation.series.recurrence.describe()
 
 
-def format_holders_or_vacancy(turn: Turn) -> LazyText:
-    """Format the names of a turn's holders, or say that it has none."""
-    return Text("{name}", name=format_names(turn.holders)) if turn.holders else Text("Not yet assigned")
-
-
 def format_turn(turn: Turn) -> LazyText:
     """Say who has a turn, and until or from when."""
     role = format_role(turn.rotation.role)
-    name = format_names(turn.holders) if turn.holders else Text("No one")
+    name = format_holders(turn.holders) if turn.holders else Text("No one")
     n = max(len(turn.holders), 1)
     if turn.state == TurnStatus.RUNNING:
         day = ShortDay(get_last_day(turn))
@@ -109,26 +106,41 @@ def format_turn(turn: Turn) -> LazyText:
     )
 
 
-def format_holders_with_stakeholders(turn: Turn) -> LazyText:
-    """Format a turn's holders with their stakeholder groups, or say that it has none."""
+def format_holders(holders: Sequence[TurnAssignment], blank_label: Text | None = None) -> LazyText:
+    """Format holders with their stakeholder groups, or say that there are none. `blank_label` stands for no group."""
+    groups = (StakeholderName(holder.stakeholder.name) if holder.stakeholder else blank_label for holder in holders)
     names = [
-        Text("{value} ({label})", value=holder.participant.name, label=StakeholderName(holder.stakeholder.name))
-        if holder.stakeholder
-        else format_names((holder,))
-        for holder in turn.holders
+        Text("{value} ({label})", value=holder.participant.name, label=group) if group else format_names((holder,))
+        for holder, group in zip(holders, groups, strict=True)
     ]
     return Text("{names}", names=join_and(*names)) if names else Text("Not yet assigned")
 
 
+def format_group(name: str | None) -> LazyText:
+    """Format a stakeholder group's name with a capital. None stands for the members without one."""
+    return to_text(StakeholderName(capitalize_first(name))) if name else Text("No stakeholder group")
+
+
+def format_group_not_due(next_turn: tuple[str, datetime] | None) -> LazyText:
+    """Tell a volunteer that their stakeholder group must wait, given its name and its next turn if that is planned."""
+    text = Text("Other stakeholder groups come first.")
+    if next_turn is None:
+        return text
+    name, starts_at = next_turn
+    return join_sentences(
+        text, Text("{group}’s next turn is {day}.", group=format_group(name), day=ShortDay(starts_at))
+    )
+
+
 def format_pinned_card_line(turn: Turn) -> LazyText:
     """Format a running turn: "Facilitator: Ben (government), until Sun 13 Dec"."""
-    holders = Text("{name}, until {day}", name=format_holders_with_stakeholders(turn), day=ShortDay(get_last_day(turn)))
+    holders = Text("{name}, until {day}", name=format_holders(turn.holders), day=ShortDay(get_last_day(turn)))
     return with_label(Text("{label}:", label=format_role_label(turn.rotation.role)), holders)
 
 
 def format_next_facilitator(turn: Turn) -> LazyText:
     """Format who holds the upcoming turn of a facilitator."""
-    return Text("Next facilitator: {name}", name=format_holders_with_stakeholders(turn))
+    return Text("Next facilitator: {name}", name=format_holders(turn.holders))
 
 
 def format_newcomer_wait(name: str, waits_until: datetime) -> Text:
@@ -174,6 +186,29 @@ def make_answer_buttons(turn: Turn, decline_label: Text) -> tuple[Button, Button
     )
 
 
+def format_decline_label(turn: Turn) -> Text:
+    """Format the label of a button that must say which turn it declines."""
+    return (
+        Text("Decline turn: {day}", day=ShortDay(turn.starts_at)) if turn.is_upcoming else Text("Decline current turn")
+    )
+
+
+def make_volunteer_button(turn: Turn) -> Button:
+    """Build the button that volunteers for a turn. It names the turn, so that an old one cannot take a later turn."""
+    label = Text("Volunteer for {day}", day=ShortDay(turn.starts_at))
+    return button_for(label, partial(ConfirmTurn, turn=turn), turn.group_id)
+
+
+def make_keep_button(turn: Turn) -> Button:
+    """Build the button that takes a turn back from a volunteer."""
+    return button_for(Text("Keep my turn"), partial(ConfirmTurn, turn=turn), turn.group_id)
+
+
+def make_turns_button(rotation: Rotation) -> Button:
+    """Build the button that lists a rotation's next turns."""
+    return button_for(Text("View turns"), partial(ShowRotation, rotation=rotation), rotation.group_id)
+
+
 def make_explain_button(group_id: int, label: Text, key: str) -> Button:
     """Return the button that explains the order of turns."""
     return button_for(label, partial(ShowRotation, rotation=unparsed(key), section=RotationSection.ORDER), group_id)
@@ -196,12 +231,16 @@ def make_swap_button(turn: Turn) -> Button:
     )
 
 
-def list_own_turn_buttons(turn: Turn, number: ParticipantNumber, now: datetime, decline_label: Text) -> list[Button]:
+def list_own_turn_buttons(turn: Turn, number: ParticipantNumber, now: datetime, *, names_day: bool) -> list[Button]:
     """List the buttons with which a participant can answer for a turn, swap it or hand it over."""
     kind = find_turn_offer_kind(turn, number, now)
     if kind is None:
         return []
-    accept, decline = make_answer_buttons(turn, decline_label)
+    if kind is TurnOfferKind.RECLAIM and turn.find_volunteer(number):
+        return [make_keep_button(turn)]
+    accept, decline = make_answer_buttons(turn, format_decline_label(turn) if names_day else Text("Decline"))
+    if names_day and turn.is_upcoming:
+        accept = replace(accept, label=Text("Accept {day}", day=ShortDay(turn.starts_at)))
     holder = turn.find_holder(number)
     if holder is None:
         return [accept] if kind is TurnOfferKind.RECLAIM else [accept, decline]

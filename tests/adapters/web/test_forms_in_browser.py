@@ -116,7 +116,7 @@ async def test_times_from_two_weeks_lead_to_a_meeting(
 async def test_rotation_starts_as_previewed(chair: WebClient, browser: Browser, *, scripts: bool) -> None:
     async with open_journey(browser, chair, "/harmattan/ask/rotation.create", scripts=scripts) as journey:
         page = journey.page
-        await journey.fill("Start date", "2026-12-07")
+        await journey.fill("First turn", "2026-12-07")
         await page.get_by_label("How often?").select_option("fortnight")
         await refresh_form(journey)
         await expect(page.locator(".timeline thead")).to_contain_text("7 Dec21 Dec4 Jan")

@@ -84,3 +84,15 @@ async def test_order_and_meetings_are_chosen_in_the_form(site: Site, ana: WebCli
         await journey.press("Save")
         await expect(journey.page.locator(".head")).to_contain_text("with every meeting. Your next turn is planned for")
         await expect(journey.page.locator(".thread")).to_contain_text("a coordinator has listed them")
+
+
+async def test_member_volunteers_and_the_holder_can_keep_the_turn(site: Site, ana: WebClient, browser: Browser) -> None:
+    coordinator = site.world.get_actor("ana")
+    await coordinator.send("/member add @cleo civil society")
+    await coordinator.send("/member add @dan")
+    await coordinator.send('/rotation create facilitator "every monday" pool:"@ben, @ana"')
+    assert "from Mon 7 Dec" in (await ana.get("/harmattan")).visible_text
+    async with open_journey(browser, ana, "/harmattan/R-2", scripts=True, width=1280) as journey:
+        await journey.press("Volunteer")
+        await expect(journey.toast).to_contain_text("Undo")
+    assert "Keep my turn" in await fetch_page_as(site.world.get_actor("ben"), PATH)

@@ -8,7 +8,7 @@ from bot.errors import ErrorCode
 from storage.rotation import turns
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
-from tests.support.scenarios.rotations import list_turn_holders, start_rotation
+from tests.support.scenarios.rotations import list_handovers, list_turn_holders, start_rotation
 
 
 async def list_days(world: World) -> list[str]:
@@ -67,7 +67,7 @@ async def test_turn_that_starts_today_can_be_skipped_and_restored(world: World, 
     await ana.send(f"/settings zone:{timezone}")
     await world.advance(hours=12)
     started = await ana.send('/rotation create facilitator "every monday" starts:today')
-    assert any("is now the facilitator" in post for post in started.posts)
+    assert list_handovers(started)
     await ana.send("/rotation skip R-1 today")
     assert await list_days(world) == ["6 Dec", "13 Dec", "20 Dec"]
     await ana.click("Undo")
@@ -99,11 +99,13 @@ async def test_invalid_edit_is_refused_with_the_reason(world: World, line: str, 
 async def test_new_pool_applies_to_all_but_offered_turns(world: World) -> None:
     people, (first, second, *_) = await start_rotation(world)
     before = await list_turn_holders(world)
+    await people["zed"].send("/rotation join")
     await people["zed"].send(f'/rotation edit R-1 pool:"me, @{second.name}"')
     offered, *planned = await list_turn_holders(world)
     assert (offered, set(planned)) == (first.name, {"zed", second.name})
     assert (await first.send("/rotation add R-1", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     await people["zed"].send("/rotation edit R-1 pool:everyone")
+    await people["zed"].send("/rotation optout")
     assert await list_turn_holders(world) == before
 
 

@@ -17,6 +17,7 @@ from tests.support.scenarios.rotations import (
     FIRST_TURN_START,
     ROTATION_MEMBERS,
     WEEK,
+    list_handovers,
     list_turn_holders,
     read_inbox_text,
     start_rotation,
@@ -102,7 +103,7 @@ async def test_backup_is_asked_when_the_holder_goes_away_during_the_turn(world: 
     assert question in await read_inbox_text(third), "the next one"
     response = await third.send("/turn yes T-1")
     assert response.text.startswith("You are now facilitator, until Mon 14 Dec.")
-    assert f"{third.name} is now the facilitator, until Mon 14 Dec." in response.posts
+    assert list_handovers(response) == [third.name]
     await third.send('/poll open "May I?"')
     assert (await first.send('/poll open "And I?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
 
@@ -125,7 +126,7 @@ async def test_turn_cannot_be_given_to_an_absent_or_ineligible_person(world: Wor
     assert response.text == f"{third.name} is away until Wed 9 Dec."
     assert (await first.send(f"/rotation swap T-1 @{third.name}", expect="refusal")).error_code is ErrorCode.CONFLICT
     assert (await first.send("/rotation swap T-1 @zed", expect="refusal")).error_code is ErrorCode.CONFLICT, (
-        "he speaks for no stakeholder group"
+        "he has opted out"
     )
     assert (
         await people["zed"].send('/rotation assign T-1 @stranger "who?"', expect="refusal")
@@ -170,15 +171,15 @@ async def test_leaving_during_a_turn_revokes_its_permissions(world: World) -> No
 async def test_backup_who_leaves_is_replaced(world: World) -> None:
     people, (first, second, *_) = await start_rotation(world)
     await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
-    assert f"Backup: {second.name}" in (await first.send("/rotation show")).text
+    assert f"Backup: {second.name}" in (await first.send("/rotation show T-1")).text
     await second.send("/member leave")
-    backup = (await first.send("/rotation show")).text.partition("Backup: ")[2].partition(".")[0]
+    backup = (await first.send("/rotation show T-1")).text.partition("Backup: ")[2].partition(".")[0]
     assert backup in people.keys() - {first.name, second.name}
 
 
 async def test_new_member_gets_an_unassigned_turn(world: World) -> None:
     (zed,) = await create_group(world, members={"zed": ""})
-    assert "No one is available to take a turn yet" in (await zed.send(CREATE_ROTATION_LINE)).text
+    assert "has no participants" in (await zed.send(f"{CREATE_ROTATION_LINE} pool:government")).text
     await world.advance(hours=6)
     assert "No one is available." in await read_inbox_text(zed)
     ana = world.get_actor("ana")
@@ -237,7 +238,7 @@ async def test_named_members_rotate_and_the_welcome_names_the_guide(world: World
     await ana.send('/rotation create "Guía" "every monday" pool:"@ben @eve, me"')
     order = (await ana.send("/rotation show R-1 section:order")).text
     assert "in the order in which a coordinator has listed them" in order
-    first = re.findall(r"\b(ana|ben|cleo|eve)\b", order)
+    first = re.findall(r"Dec: (\w+)", order)
     assert sorted(first[:3]) == ["ana", "ben", "eve"]
     assert "cleo" not in first
     assert "guide" not in (await world.get_actor("gus").send("/join government")).text, "no turn has begun"
@@ -259,11 +260,31 @@ async def test_rotation_add_reverses_an_opt_out(world: World) -> None:
     assert "Rejoin rotation" not in (await dan.send("/rotation show")).text
 
 
-async def test_turns_with_several_holders_are_separated_by_semicolons(world: World) -> None:
-    people = map_by_name(await create_group(world, members=ROTATION_MEMBERS, charter="balanced"))
-    await people["zed"].send("/member add @eve @fay government")
-    response = await people["zed"].send('/rotation create "scribe" "every monday" holders:2 confirmed:yes')
-    assert re.search(r"then \w+ and \w+; \w+ and \w+", response.text), response.text
+@pytest.mark.small
+async def test_members_without_a_stakeholder_group_are_one_group_once_two_others_take_part(world: World) -> None:
+    (ana,) = await create_group(world, members={"ana": GOVERNMENT})
+    await ana.send("/member add @ben @cleo @dan")
+    await ana.send(CREATE_ROTATION_LINE)
+    assert sorted((await list_turn_holders(world))[:4]) == ["ana", "ben", "cleo", "dan"]
+    await world.get_actor("ben").send(f"/join {CIVIL}")
+    assert sorted(await list_turn_holders(world)) == ["ana", "ana", "ben", "ben", "cleo", "dan"]
+    await world.advance_to(FIRST_TURN_START + 2 * WEEK)
+    assert "No stakeholder group: 1" in (await ana.send("/rotation show")).text
+
+
+async def test_offered_turn_stays_when_a_member_without_a_group_begins_to_take_part(world: World) -> None:
+    people, (first, *_) = await start_rotation(world)
+    await people["zed"].send("/rotation join")
+    offered, *planned = await list_turn_holders(world)
+    assert offered == first.name
+    assert "zed" in planned
+
+
+async def test_running_turn_shows_the_stakeholder_group_that_its_holder_chooses(world: World) -> None:
+    (ana,) = await create_group(world, members={"ana": ""})
+    await ana.send('/rotation create facilitator "every monday" starts:today')
+    await ana.send("/join government")
+    assert "Facilitator: ana (government)," in (await ana.send("/group show")).text
 
 
 async def test_member_can_name_only_themselves_to_opt_out_or_rejoin(world: World) -> None:

@@ -13,7 +13,7 @@ from commands.rotation.domain.order import PastTurn
 from commands.rotation.selectors.plans import load_active_states
 from storage.rotation import rotations, turns
 from storage.session import UnitOfWork
-from tests.support.harness import InteractionResult, World
+from tests.support.harness import World
 from tests.support.scenarios.groups import create_group, map_by_name
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
 from tests.support.scenarios.rotations import (
@@ -22,21 +22,11 @@ from tests.support.scenarios.rotations import (
     FIRST_TURN_START,
     ROTATION_MEMBERS,
     WEEK,
+    list_handovers,
     list_turn_holders,
     read_inbox_text,
     start_rotation,
 )
-
-
-def list_rotation_posts(response: InteractionResult) -> list[str]:
-    """List the posts about turns, except the pinned card and digests."""
-    return [
-        text
-        for text in response.posts
-        if "is now the facilitator" in text
-        and not text.startswith(("Weekly digest", "This week", "Your week", "Tea\n"))
-    ]
-
 
 # Starting
 
@@ -45,27 +35,49 @@ async def test_command_starts_a_rotation_immediately_and_undo_ends_it(world: Wor
     people = map_by_name(await create_group(world, members=ROTATION_MEMBERS, charter="balanced"))
     response = await people["zed"].send(CREATE_ROTATION_LINE)
     order = await list_turn_holders(world)
-    assert sorted(order[:4]) == ["ana", "ben", "cleo", "dan"], "each stakeholder group once"
-    assert order[4:] == order[:2], "and round again"
-    assert f"{order[0]} is facilitator from Tue 8 Dec, then {order[1]}, {order[2]} and {order[3]}." in response.text
+    assert sorted(order[:5]) == sorted(people), "each stakeholder group once"
+    assert order[5] == order[0], "and round again"
+    assert re.findall(r"Dec · (\w+) \(", response.text) == order[:4]
+    assert "zed has no stakeholder group" in response.text
     assert all(post.is_edited for post in response.step.posts), "nobody is told before it is time"
-    assert (await people["ben"].send("/rotation show")).text.startswith(
-        f"Facilitator rotation\n{order[0]} from Tue 8 Dec"
-    )
     assert (await people["zed"].click("Undo")).text == "Undone. This rotation has ended."
     assert not any("facilitator" in post.casefold() for post in (await world.advance(days=30)).posts)
 
 
-async def test_form_previews_the_turns_before_starting(world: World) -> None:
-    people = map_by_name(await create_group(world, members=ROTATION_MEMBERS, charter="balanced"))
-    form = await people["zed"].open_form("/rotation create")
-    shown = await people["zed"].submit_form(form, role="facilitator", every="every monday", share="equal")
-    assert "Mon 7 Dec" in shown.text
-    assert "This group has no rotation." in (await people["ana"].send("/rotation show")).text
-    await people["zed"].click("Start rotation")
-    order = await list_turn_holders(world)
-    previewed = [line.split()[-1] for line in shown.text.splitlines() if "Dec" in line]
-    assert previewed == order[:4], "what was shown is what starts"
+@pytest.mark.small
+async def test_form_starts_a_rotation_as_it_is_and_offers_to_start_today(world: World) -> None:
+    ana, *_ = await create_group(world)
+    form = await ana.open_form("/rotation create")
+    started = await ana.submit_form(form, **{field.name: field.value for field in form.fields})  # type: ignore[arg-type]
+    assert not list_handovers(started)
+    assert list_handovers(await ana.click("Start today"))
+
+
+@pytest.mark.small
+@pytest.mark.parametrize(
+    ("schedule", "days"),
+    [
+        ("every month", ["01 Dec", "01 Jan"]),
+        ("every week", ["01 Dec", "08 Dec"]),
+        ("every monday", ["07 Dec", "14 Dec"]),
+        ("every month on the 20th", ["01 Dec", "20 Dec"]),
+        ("every month starting 20 december", ["20 Dec", "20 Jan"]),
+    ],
+)
+async def test_first_turn_starts_now_unless_it_is_near_or_given(world: World, schedule: str, days: list[str]) -> None:
+    ana, *_ = await create_group(world)
+    await world.advance(hours=1)
+    await ana.send(f'/rotation create "scribe" "{schedule}"')
+    stored = await world.read_db(lambda tx: turns.list_unfinished(tx, 1))
+    assert [f"{turn.starts_at:%d %b}" for turn in stored[:2]] == days
+    assert f"Scribe: {stored[0].holders[0].participant.name} (" in (await ana.send("/group show")).text
+
+
+@pytest.mark.small
+async def test_only_rotation_needs_no_id(world: World) -> None:
+    people, _ = await start_rotation(world)
+    for line in ('edit every:"every friday"', "remove @ben", "add @ben", "sync", "end"):
+        await people["zed"].send(f"/rotation {line}")
 
 
 async def test_rotation_is_found_by_role_name_or_id(world: World) -> None:
@@ -74,7 +86,7 @@ async def test_rotation_is_found_by_role_name_or_id(world: World) -> None:
     await zed.send('/rotation create "Chair" every:monday')
     await zed.send('/rotation create "Note taker" every:tuesday')
     for text in ("chair", "CHAIRS", "facilitator", "R-1", "1"):
-        assert (await ben.send(f"/rotation show {text}")).text.startswith("Facilitator rotation"), text
+        assert (await ben.send(f"/rotation show {text}")).text.startswith("R-1  Facilitator rotation"), text
     assert "Note taker\n" in (await ben.send('/rotation show "note taker"')).text
     assert (await ben.send("/rotation show timekeeper", expect="refusal")).error_code is ErrorCode.NOT_FOUND
     await ben.send("/rotation show T-1 section:order")
@@ -94,16 +106,16 @@ async def test_member_who_accepts_is_reminded_and_gets_the_role_for_the_turn(wor
     _, (first, *_) = await start_rotation(world)
     assert "Can you facilitate from Tue 8 Dec?" in await read_inbox_text(first)
     await first.click("Respond")
-    await first.click("Accept")
+    await first.click("Accept Tue 8 Dec")
     await world.advance_to(FIRST_TURN_START - 3 * DAY)
     assert "facilitate" not in await read_inbox_text(first)
     (reminder,) = (await world.advance_to(FIRST_TURN_START - DAY)).list_dms(first.name)
     assert reminder.startswith("Facilitator from Tue 8 Dec\nYour turn. Until Mon 14 Dec.")
     assert (await first.send('/poll open "Too early?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     response = await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
-    pinned_card, announcement = response.posts
+    pinned_card, _ = response.posts
     assert re.match(rf"Tea\nFacilitator: {first.name} \(.+\), until Mon 14 Dec\n", pinned_card)
-    assert announcement == f"{first.name} is now the facilitator, until Mon 14 Dec."
+    assert list_handovers(response) == [first.name]
     assert "You facilitate until Mon 14 Dec" in await read_inbox_text(first)
     (start_message,) = (await world.advance(days=1)).list_dms(first.name)
     assert start_message.startswith("You facilitate until Mon 14 Dec"), "in the next daily message"
@@ -138,7 +150,7 @@ async def test_declined_turn_is_reassigned_and_the_decline_can_be_undone(world: 
 
 async def test_unresponsive_holder_keeps_the_turn_unless_the_backup_accepts(world: World) -> None:
     _, (first, second, third, _) = await start_rotation(world)
-    assert (await second.send("/rotation accept T-1", expect="refusal")).error_code is ErrorCode.CONFLICT, (
+    assert (await second.send("/rotation decline T-1", expect="refusal")).error_code is ErrorCode.CONFLICT, (
         "it is too early"
     )
     response = await world.advance_to(FIRST_TURN_START - 2 * DAY)
@@ -151,7 +163,7 @@ async def test_unresponsive_holder_keeps_the_turn_unless_the_backup_accepts(worl
     assert question in await read_inbox_text(third), "there is another backup"
     await third.send("/turn yes T-1")
     assert (await list_turn_holders(world))[0] == third.name
-    assert f"No longer your turn. It is now assigned to {third.name}." in await read_inbox_text(first)
+    assert f"It is now assigned to {third.name} (" in await read_inbox_text(first)
     assert (
         f"{first.name} did not respond, so {third.name} took over as the backup."
         in (await first.send("/rotation show T-1 section:order")).text
@@ -207,7 +219,7 @@ async def test_swap_takes_effect_only_when_both_agree(world: World) -> None:
     question = f"{first.name} would like to swap it for your turn from Tue 15 Dec."
     assert question in await read_inbox_text(second)
     await second.click("Respond")
-    agreed = await second.click("Accept")
+    agreed = await second.click("Accept Tue 8 Dec")
     assert agreed.text == f"Your turn as facilitator starts on Tue 8 Dec. {first.name} starts on Tue 15 Dec."
     assert (await list_turn_holders(world))[:2] == [second.name, first.name]
     assert "Facilitator from Tue 15 Dec\nYour turn. Until Mon 21 Dec." in await read_inbox_text(first)
@@ -243,6 +255,7 @@ async def test_turns_cannot_be_swapped_across_rotations(world: World) -> None:
 
 async def test_only_the_asked_member_can_respond_to_a_swap(world: World) -> None:
     _, (first, second, third, _) = await start_rotation(world)
+    await first.send("/rotation accept")
     await first.send(f"/turn swap T-1 @{second.name}")
     assert (await third.send("/rotation accept T-1", expect="refusal")).error_code is ErrorCode.CONFLICT
     assert (await second.send("/turn no T-1")).text == f"{first.name} will keep the turn."
@@ -255,16 +268,33 @@ async def test_only_the_asked_member_can_respond_to_a_swap(world: World) -> None
 async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None:
     people, (first, _, third, _) = await start_rotation(world)
     response = await people["zed"].send(f'/rotation assign T-1 @{third.name} "Somebody is ill"')
-    assert response.text == f"{third.name} serves as facilitator from Tue 8 Dec.\n[1] Undo"
+    assert response.text.startswith(f"{third.name} ({ROTATION_MEMBERS[third.name]}) serves")
     assert (
         f"A coordinator assigned this turn to {third.name}. Reason: Somebody is ill"
         in (await first.send("/rotation show T-1 section:order")).text
     )
     await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
     response = await people["zed"].send(f'/rotation assign T-1 @{first.name} "The line broke down"')
-    assert f"{first.name} is now the facilitator, until Mon 14 Dec." in response.posts
+    assert list_handovers(response) == [first.name]
     await first.send('/poll open "Shall we go on?"')
     assert (await third.send('/poll open "And me?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
+
+
+@pytest.mark.small
+async def test_assigning_oneself_counts_as_accepting_and_can_be_undone(world: World) -> None:
+    people, (first, second, *_) = await start_rotation(world)
+    await people["zed"].send("/rotation assign T-1 me")
+    assert "zed has accepted" in (await second.send("/rotation volunteer", expect="refusal")).text
+    await people["zed"].click("Undo")
+    assert (await list_turn_holders(world))[0] == first.name
+
+
+@pytest.mark.small
+async def test_member_who_tries_to_skip_a_turn_can_decline_it(world: World) -> None:
+    _, (first, *_) = await start_rotation(world)
+    assert (await first.send("/rotation skip", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
+    await first.click("Decline turn: Tue 8 Dec")
+    assert (await list_turn_holders(world))[0] != first.name
 
 
 async def test_coordinator_can_skip_a_turn(world: World) -> None:
@@ -315,7 +345,7 @@ async def test_turns_missed_during_downtime_send_no_notifications(world: World) 
     response = await world.restart()
     notices = [text for text in response.list_dms("zed") if "Audit log hash" not in text]
     assert not any("facilitat" in text.casefold() for text in notices)
-    assert len(list_rotation_posts(response)) <= 1
+    assert len(list_handovers(response)) <= 1
     states = await world.read_db(lambda tx: [turn.state for turn in turns.list_for_rotation(tx, 1)])
     assert states[:3] == ["ended", "skipped", "skipped"]
     assert "No one is available" not in await read_inbox_text(people["zed"])

@@ -20,6 +20,7 @@ async def create_weekly_rotation(world: World) -> tuple[Actor, list[str]]:
         world, members={"zed": "", "ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL, "dan": TECHNICAL}
     )
     await zed.send('/rotation create "facilitator" "every tuesday 14:00" starts:"8 december 2026"')
+    await zed.send("/rotation optout")
     return zed, (await list_turn_holders(world))[:4]
 
 
@@ -27,15 +28,9 @@ async def test_rotation_overview_matches_approved_view(world: World, snapshot: S
     zed, (first, second, third, fourth) = await create_weekly_rotation(world)
     await world.advance(days=8)
     await world.get_actor(third).send("/rotation show")
-    shown = render_notation(world.last_response)
-    assert shown[:5] == [
-        "# Facilitator rotation",
-        f"**{first}** until Mon 14 Dec. Backup: {second}.",
-        f"Next: {second}, {third} and {fourth}.",
-        "Your next turn is planned for Tue 22 Dec.",
-        "[Explain turn order] [Accept] [Decline turn: Tue 22 Dec] [Swap turns] [Opt out of rotation]",
-    ]
+    assert format_view(world.last_response) == snapshot
     await zed.send(f'/member join "{CIVIL}"')
+    await zed.send("/rotation join")
     await zed.send("/rotation show")
     # Zed shares the turns of civil society with Cleo, and so serves one round after her.
     own_turn = FIRST_TURN_START + ([first, second, third, fourth].index("cleo") + 4) * WEEK
@@ -51,7 +46,7 @@ async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> N
     inbox = render_notation(world.last_response)
     assert "**Can you facilitate from Tue 8 Dec?**" in inbox
     await actor.click("Respond")
-    await actor.click("Accept")
+    await actor.click("Accept Tue 8 Dec")
     assert render_notation(world.last_response)[0] == "Your turn as facilitator starts on Tue 8 Dec."
     await actor.send("/turn no T-1")
     (replacement,) = {(await list_turn_holders(world))[0]}
@@ -66,34 +61,23 @@ async def test_next_holder_is_asked_and_can_accept_or_decline(world: World) -> N
     assert second
 
 
-async def test_rotation_forms_have_the_expected_fields(world: World) -> None:
+async def test_rotation_forms_have_the_expected_fields(world: World, snapshot: SnapshotAssertion) -> None:
     zed, _ = await create_weekly_rotation(world)
     form = await zed.open_form("/rotation create")
-    assert render_notation(form) == [
-        "= Set up rotation",
-        "Role*: <text>",
-        "? For example, facilitator.",
-        "How often?*: <text>",
-        "? Try `every monday`, `every month` or `every meeting`.",
-        "Start date: <day>",
-        "Participants: <long_text>",
-        "? Enter stakeholder groups, or people in the order of their turns. Leave blank to include everyone.",
-        "How stakeholder groups share turns*: <radio: =equally; in proportion to size>",
-        "> Preview turns",
-    ]
+    assert format_view(form) == snapshot
     await zed.send("/rotation show")
     await zed.click("Assign turn", expect="prompt")
     assert render_notation(world.last_response) == [
         "= Assign turn",
         "Who?*: <person>",
-        "Reason*: <long_text>",
+        "Reason: <long_text>",
         "> Save",
     ]
 
 
 async def test_rotation_with_one_participant_starts_and_ends_in_plain_words(world: World) -> None:
     ana, *_ = await create_group(world)
-    assert ", then" not in (await ana.send('/rotation create "scribe" "every monday" pool:@ana')).text
+    assert "rotates among" not in (await ana.send('/rotation create "scribe" "every monday" pool:@ana')).text
     assert (await ana.send("/rotation end R-1")).text.startswith("Rotation ended: scribe\n")
 
 

@@ -181,7 +181,7 @@ async def test_backup_chairs_while_the_facilitator_is_absent(world: World) -> No
     await ana.send('/rotation create facilitator "every monday" pool:"civil society" confirmed:yes')
     await ana.send('/meet "10 december 14:00"')
     await world.advance_to(THURSDAY + timedelta(days=7))
-    turn = (await ana.send("/rotation show")).text  # The order is random.
+    turn = (await ana.send("/rotation show section:order")).text  # The order is random.
     facilitator, backup = (ben, cleo) if "Backup: cleo." in turn else (cleo, ben)
     assert "You are chairing" in (await facilitator.send("/inbox")).text
     assert "You are chairing" not in (await backup.send("/inbox")).text

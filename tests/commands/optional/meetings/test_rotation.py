@@ -53,7 +53,7 @@ async def test_running_turn_lasts_until_the_next_meeting(world: World) -> None:
     await world.advance(days=10)
     await world.get_actor("cleo").send("/rotation accept T-2")
     await ana.send('/meeting edit M-2 "22 dec 14:00"')
-    assert "ben until Mon 21 Dec" in (await ana.send("/rotation show")).text
+    assert "Tue 22 Dec · cleo" in (await ana.send("/rotation show")).text
     assert any("Your turn. Tue 22 Dec" in text for text in (await world.advance(days=4)).list_dms("cleo"))
 
 
@@ -76,3 +76,21 @@ async def test_turn_does_not_count_if_its_meeting_is_cancelled_afterwards(world:
     assert await describe_plan(world) == "ben 3 Dec, ben 17 Dec, cleo 31 Dec"
     await ana.click("Undo")
     assert await describe_plan(world) == PLAN
+
+
+@pytest.mark.parametrize(
+    ("schedule", "line"),
+    [
+        ("every meeting", '/meet "Extra" "17 dec 10:00"'),
+        ("every meeting", '/group pause "21 dec to 3 jan"'),
+        ("every thursday starting 10 december", '/group pause "10 dec to 13 dec"'),
+    ],
+)
+async def test_backup_is_not_asked_again_because_of_new_dates(world: World, schedule: str, line: str) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/meet "Plenary" "every other thursday 14:00 starting 10 december"')
+    await ana.send(f'/rotation create "scribe" "{schedule}" pool:"@ben, @cleo, @dan"')
+    assert "You are the backup" in "".join((await world.advance(days=7, hours=2)).list_dms("cleo"))
+    changed = await ana.send(line)
+    later = await world.advance(days=6)
+    assert "You are the backup" not in "".join([*changed.list_dms("cleo"), *later.list_dms("cleo")])
