@@ -274,8 +274,7 @@ def render_invitation_unanswered(group: GroupProfile, poll: Poll | None) -> Repl
     message = join_lines(
         Text("Your reply has neither accepted nor declined the invitation."),
         _NOTHING_RECORDED_NOTICE if poll else None,
-        format_reply_warning(poll) if poll else None,
-        Text("To take part, use the link. To decline, reply with the word “stop”."),
+        Text("To join, vote or object, use the link. To decline, reply with the word “stop”."),
     )
     button = button_for(Text("Read and respond"), partial(ShowPoll, poll=poll) if poll else ShowGroup, group.id)
     return Reply.from_parts(Heading(Text("Please respond on the web page")), message, ButtonRow((button,)))

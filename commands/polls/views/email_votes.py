@@ -71,5 +71,5 @@ def format_reply_warning(poll: Poll) -> LazyText | None:
         poll: The poll.
     """
     if poll.is_record:
-        return Text("An email reply cannot dispute it: use the link.")
-    return Text("An email reply cannot object: use the link.") if is_silence_agreement(poll) else None
+        return Text("You cannot dispute a record by replying. Use the link instead.")
+    return Text("You cannot object by replying. Use the link instead.") if is_silence_agreement(poll) else None
