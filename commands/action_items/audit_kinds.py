@@ -37,7 +37,8 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         lambda n: Plural("{n} progress note restored", "{n} progress notes restored", n=n),
         only_on_others=True,
     ),
-    ActionItemAudit.DECLINED: OrdinaryAct(Text("Action item declined"), visibility=AuditVisibility.PUBLIC),
+    # This is also logged when an assignee leaves the group.
+    ActionItemAudit.DECLINED: OrdinaryAct(Text("Action item lost an assignee"), visibility=AuditVisibility.PUBLIC),
     ActionItemAudit.RESCHEDULED: PrivilegedAct(
         Text("Action item due date changed"),
         lambda n: Plural("{n} action item rescheduled", "{n} action items rescheduled", n=n),

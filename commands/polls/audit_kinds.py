@@ -68,7 +68,7 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         Text("Voting restarted because the stored votes were lost"), visibility=AuditVisibility.PUBLIC
     ),
     PollAudit.RESUMED: OrdinaryAct(Text("Poll resumed from a backup"), visibility=AuditVisibility.PUBLIC),
-    PollAudit.REMINDER_SENT: OrdinaryAct(Text("Poll reminder sent")),
+    PollAudit.REMINDER_SENT: OrdinaryAct(Text("Poll reminder requested")),
     PollAudit.VOTERS_ADMITTED: OrdinaryAct(Text("Poll opened to new members")),
     PollAudit.VOTERS_MERGED: OrdinaryAct(Text("Duplicate entries merged in a list of eligible voters")),
     PollAudit.RECOUNTED: PrivilegedAct(

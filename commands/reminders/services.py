@@ -241,7 +241,7 @@ def snooze_reminder(ctx: Context, reminder: Reminder, until: datetime) -> Remind
     if not ctx.now < until <= ctx.now + MAX_SNOOZE_DURATION:
         raise invalid_argument_error("until", Text("Choose a time within the next year."))
     require_change(reminder.snooze_from, until)
-    if reminder.is_for_others:
+    if reminder.is_for_others or reminder.due_at is None:
         _spend_audience_quota(ctx, reminder)
     before = ReminderSnapshot.model_validate(reminder)
     fired_at = reminder.fired_at

@@ -221,7 +221,7 @@ async def test_a_postponed_meeting_is_announced_before_its_former_time(tea: Chat
 @pytest.mark.parametrize(("polls", "messages"), [(6, 1), (23, 2)])
 async def test_reminders_name_every_closing_poll(tea: ChatAndEmailWorld, polls: int, messages: int) -> None:
     for number in range(polls):
-        await tea.send("ana", f'/poll open "Question {number}?" closes:"4 december 12:00" binding:no')
+        await tea.send("ana", f'/poll open "Question {number}?" closes:"4 december 12:00" binding:no quorum:1')
     await advance_to(tea, 4, 11)
     assert all(tea.list_times("ben", f"Question {number}?") == ["Thu 3 09:00"] for number in range(polls))
     assert len(tea.list_messages("ben")) == messages
@@ -245,7 +245,7 @@ async def test_a_poll_of_a_day_or_less_has_no_reminder_and_the_guide_says_so(tea
 
 
 async def test_a_change_of_settings_moves_a_held_reminder(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00" binding:no')
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00" binding:no quorum:1')
     await tea.send("ben", "/settings at:7:00")
     await tea.send("ana", '/settings zone:"Asia/Tokyo"')
     await advance_to(tea, 4)
@@ -256,7 +256,7 @@ async def test_a_change_of_settings_moves_a_held_reminder(tea: ChatAndEmailWorld
 
 
 async def test_a_new_deadline_gets_a_new_reminder(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no')
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no quorum:1')
     await advance_to(tea, 10, 12)
     await tea.send("ana", '/poll extend P-1 until:"12 december 12:00" reason:"More time"')
     await advance_to(tea, 12, 11)
@@ -276,7 +276,7 @@ async def test_notifications_held_for_an_absence_are_replanned_on_early_return(
 
 
 async def test_member_who_withdraws_a_vote_is_reminded(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no')
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no quorum:1')
     await tea.send("ben", "/poll vote P-1 yes")
     await advance_to(tea, 8)
     await tea.send("ben", "/poll vote P-1 withdraw")
@@ -647,7 +647,7 @@ async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: ChatAndEm
 async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: ChatAndEmailWorld) -> None:
     tea.chat.queue_failures(make_permanent_error(DeliveryFailure.RECIPIENT_REFUSED), channel="@ben")
     await tea.send("ben", '/remind "Agenda" wednesday')
-    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00" binding:no')
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00" binding:no quorum:1')
     await advance_to(tea, 3, 10)
     assert await read_outcomes(tea, "ben") == [
         ("requested", "failed", "blocked"),
@@ -685,8 +685,8 @@ async def test_a_message_without_a_shared_server_takes_the_next_route(tea: ChatA
 
 async def test_nothing_is_lost_or_repeated_when_a_platform_is_down_for_days(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/action add "Draft" who:@ben')
-    await tea.send("ana", '/poll open "Too late?" closes:"3 december 12:00" binding:no')
-    await tea.send("ana", '/poll open "In time?" closes:"5 december 12:00" binding:no')
+    await tea.send("ana", '/poll open "Too late?" closes:"3 december 12:00" binding:no quorum:1')
+    await tea.send("ana", '/poll open "In time?" closes:"5 december 12:00" binding:no quorum:1')
     await tea.send("ben", '/remind "Agenda" wednesday')
     await tea.send("ben", '/remind "Report" wednesday to:group')
     tea.chat.outage = make_outage_error()
@@ -708,7 +708,7 @@ async def test_only_requested_messages_are_sent_when_downtime_ends_at_night(
 ) -> None:
     await tea.send("ben", "/settings messages:weekly")
     await tea.send("ana", '/action add "Draft" who:@ben')
-    await tea.send("ana", '/poll open "Missed?" closes:"7 december 20:00" binding:no')
+    await tea.send("ana", '/poll open "Missed?" closes:"7 december 20:00" binding:no quorum:1')
     await tea.send("ben", '/remind "Agenda" saturday')
     await advance_to(tea, 4)
     await tea.simulate_downtime(make_december_time(8, 2) - tea.now)
@@ -726,7 +726,7 @@ async def test_only_requested_messages_are_sent_when_downtime_ends_at_night(
 
 
 async def test_the_log_names_the_downtime_that_made_a_reminder_urgent(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 10:00" binding:no')
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 10:00" binding:no quorum:1')
     await tea.simulate_downtime(make_december_time(4, 2) - tea.now)
     assert await read_outcomes(tea, "ben", "P-1") == [
         ("reminder", "dropped", "downtime"),
@@ -737,7 +737,7 @@ async def test_the_log_names_the_downtime_that_made_a_reminder_urgent(tea: ChatA
 async def test_the_log_names_the_outage_if_somebody_votes_before_a_delayed_reminder(
     tea: ChatAndEmailWorld,
 ) -> None:
-    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no')
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00" binding:no quorum:1')
     await advance_to(tea, 10, 8)
     tea.chat.outage = make_outage_error()
     await advance_to(tea, 10, 15)
@@ -765,7 +765,7 @@ async def test_two_instances_send_each_notification_once(postgres_url: str) -> N
         for name in names:
             await tea.send(name, '/member join "civil society"')
             await tea.send(name, '/remind "Agenda" monday')
-        await tea.send("ana", '/poll open "Adopt?" closes:"8 december 12:00" binding:no')
+        await tea.send("ana", '/poll open "Adopt?" closes:"8 december 12:00" binding:no quorum:1')
         await advance_to(tea, 7, 8)
 
         def wake_again(tx: UnitOfWork) -> None:
@@ -791,7 +791,7 @@ async def test_two_instances_send_each_notification_once(postgres_url: str) -> N
 async def test_settings_show_the_latest_ten_delivery_log_entries(tea: ChatAndEmailWorld) -> None:
     for number in range(11):
         await tea.send("ben", f'/remind "Task {number}" saturday')
-    await tea.send("ana", '/poll open "Adopt?" closes:"5 december 12:00" binding:no')
+    await tea.send("ana", '/poll open "Adopt?" closes:"5 december 12:00" binding:no quorum:1')
     text = (await tea.send("ben", "/settings")).text
     assert (
         "Reminder about “Adopt?”: on hold until Fri 4 Dec, 09:00 (with the last scheduled message before"

@@ -103,7 +103,7 @@ async def test_poll_mentions_people_whether_or_not_they_have_voted(tea: ChatAndE
     await tea.world.advance(days=2)
     await tea.send("cleo", "/vote P-1 no")
     await tea.world.advance(days=4)
-    assert list_lines(tea, "Adopt?") == [f"{day} 09:00 @ben and @cleo" for day in ("Wed", "Thu", "Mon")]
+    assert list_lines(tea, "Adopt?") == [f"{time} @ben and @cleo" for time in ("Wed 09:00", "Wed 10:02", "Mon 09:00")]
 
 
 async def test_non_binding_poll_mentions_people_only_on_request(tea: ChatAndEmailWorld) -> None:
@@ -114,7 +114,7 @@ async def test_non_binding_poll_mentions_people_only_on_request(tea: ChatAndEmai
     assert list_posts(tea) == []
     await tea.send("ana", "/poll remind P-1")
     await tea.world.advance(days=1)
-    assert list_lines(tea, "Adopt?") == ["Tue 09:00 @ben, @cleo and @dev"]
+    assert list_lines(tea, "Adopt?") == ["Mon 10:02 @ben and @cleo", "Mon 10:02 @dev"], "his first notice names it"
 
 
 async def test_reminders_keep_their_text_private_and_cannot_pester(tea: ChatAndEmailWorld) -> None:
@@ -283,7 +283,7 @@ async def test_amendment_mentions_voters_and_others_alike_without_its_detail(
 
     await tea.send("ana", "/poll remind P-1")
     await tea.world.advance(days=1)
-    assert list_lines(tea, "Adopt?")[2:] == ["Thu 09:00 @ben and @cleo"]
+    assert list_lines(tea, "Adopt?")[2:] == ["Wed 11:02 @ben and @cleo"]
 
 
 async def test_only_private_routes_show_lateness_and_notes(tea: ChatAndEmailWorld) -> None:

@@ -81,9 +81,9 @@ async def test_remind_voters_reaches_only_those_who_have_not_voted(tea: ChatAndE
     await tea.send("ana", '/poll "Adopt?" "in 14 days" binding:no votes:live')
     await tea.send("ben", "/vote yes")
     await advance_to(tea, 2, 12)
-    assert "will be reminded by Thu 3 Dec, 09:00." in (await tea.send("ana", "/poll remind P-1")).text
+    assert "will be reminded by Wed 2 Dec, 12:02." in (await tea.send("ana", "/poll remind P-1")).text
     await advance_to(tea, 5)
-    assert [tea.list_times(name, "Adopt?") for name in ("ana", "ben", "dan")] == [[], [], ["Thu 3 09:00"]]
+    assert [tea.list_times(name, "Adopt?") for name in ("ana", "ben", "dan")] == [[], [], ["Wed 2 12:02"]]
     assert tea.list_times("#main", "Adopt?") == ["Tue 1 10:00"]
 
 
@@ -95,7 +95,7 @@ async def test_notifications_of_a_secret_ballot_do_not_depend_on_voting(tea: Cha
     await advance_to(tea, 8, 12)
     await tea.send("ana", '/poll cancel P-1 reason:"Withdrawn"')
     await advance_to(tea, 10)
-    expected = ["Wed 2 09:00", "Thu 3 09:00", "Tue 8 09:00", "Wed 9 09:00"]
+    expected = ["Wed 2 09:00", "Wed 2 12:02", "Tue 8 09:00", "Wed 9 09:00"]
     assert tea.list_times("ben", "Adopt?") == tea.list_times("dan", "Adopt?") == expected
 
 
@@ -155,15 +155,17 @@ async def test_a_member_and_their_alternate_hear_if_the_other_leaves(
     assert tea.list_times(reader, f"{leaver} has left the group") == ["Thu 3 09:00"]
 
 
-async def test_a_holiday_is_announced_without_private_reminders(tea: ChatAndEmailWorld) -> None:
+async def test_a_holiday_is_announced_in_two_sentences(tea: ChatAndEmailWorld) -> None:
     await tea.publish_page("ana", "harmattan")
     await tea.invite("ana", "eun")
     await tea.send("ana", '/remind "Updates" "every friday 10:00" to:group')
     await tea.send("ana", '/remind @cleo "every friday 10:00" "Slides"')
     await tea.send("ana", "/group pause until 13 december")
     await advance_to(tea, 2)
-    assert len(tea.list_times("eun", "Fri 4 Dec and Fri 11 Dec")) == 1
-    assert not tea.list_times("eun", "N-2")
+    (post,) = tea.list_messages("#main", "holiday")
+    (email,) = tea.list_messages("eun", post.text)
+    assert post.text.count(".") == 2
+    assert "N-" not in email.text
 
 
 async def test_a_holiday_delays_a_reminder_but_not_a_nomination(tea: ChatAndEmailWorld) -> None:
@@ -249,3 +251,105 @@ async def test_a_poll_that_is_reassigned_back_is_announced_again(tea: ChatAndEma
         await tea.send("ana", f"/poll reassign P-1 @{name}")
         await advance_to(tea, 1, hour)
     assert tea.list_times("ben", "Reassigned to you") == ["Tue 1 10:02", "Tue 1 12:02"]
+
+
+async def invite_eve(tea: ChatAndEmailWorld) -> None:
+    """Add a member without a chat."""
+    await tea.publish_page("ana", "tea")
+    await tea.invite("ana", "eve")
+
+
+async def test_a_quick_poll_is_emailed_at_once_and_chases_nobody(tea: ChatAndEmailWorld) -> None:
+    await invite_eve(tea)
+    await tea.send("ana", '/poll "Lunch?" "Soup | Salad" closes:"5 december 12:00"')
+    await advance_to(tea, 5)
+    assert [tea.list_times(name, "Lunch?") for name in ("ben", "eve")] == [[], ["Tue 1 10:02"]]
+
+
+@pytest.mark.parametrize("binding", ["yes", "no"])
+async def test_remind_voters_is_daily_after_an_anonymous_objection(tea: ChatAndEmailWorld, binding: str) -> None:
+    await invite_eve(tea)
+    await tea.send("ana", f'/poll open "Adopt?" method:consent binding:{binding} closes:"18 december"')
+    await tea.send("dan", '/object P-1 "Too dear" attribution:member')
+    await advance_to(tea, 2, 12)
+    assert "by Thu 3 Dec, 09:00." in (await tea.send("ana", "/poll remind P-1")).text
+    await advance_to(tea, 4)
+    assert {tea.list_times(name, "Adopt?")[-1] for name in ("ben", "eve")} == {"Thu 3 09:00"}
+
+
+async def test_remind_voters_counts_towards_the_senders_limit(tea: ChatAndEmailWorld) -> None:
+    for number in range(1, 5):
+        await tea.send("ana", f'/poll "Lunch {number}?" "Soup | Salad"')
+        await tea.send("ana", f"/poll remind P-{number}")
+        await tea.world.advance(minutes=5)
+    await advance_to(tea, 3)
+    assert tea.list_times("ben", "Lunch") == ["Tue 1 10:02", "Tue 1 10:07", "Tue 1 10:12", "Wed 2 09:00"]
+
+
+@pytest.mark.parametrize(("is_erased", "time"), [(False, "Tue 1 10:02"), (True, "Wed 2 09:00")])
+async def test_remind_voters_reaches_a_large_roll_even_if_its_sender_is_erased(
+    tea: ChatAndEmailWorld, is_erased: bool, time: str
+) -> None:
+    await tea.send("ana", "/member add " + " ".join(f"@m{number}" for number in range(100)))
+    await tea.send("cleo", '/poll "Lunch?" "Soup | Salad"')
+    # Unlike a step, the engine runs no jobs.
+    await tea.world.app.engine.handle(tea.world.get_actor("cleo").make_request("/poll remind P-1"))
+    await tea.send("cleo", "/privacy erase confirmed:yes" if is_erased else "/inbox")
+    for name in ("ben", "m99"):
+        assert [f"{entry.send_at:%a %-d %H:%M}" for entry in await tea.read_log(name, "P-1")] == [time]
+
+
+async def test_a_group_reminder_is_emailed_to_members_without_a_chat_until_they_stop_it(tea: ChatAndEmailWorld) -> None:
+    await invite_eve(tea)
+    reply = await tea.send("ana", '/remind "Updates" "every day 11:00" to:group')
+    assert "eve will be notified by Tue 1 Dec, 11:02." in reply.text
+    await advance_to(tea, 2)
+    await tea.send("eve", "/reminder mute N-1")
+    await advance_to(tea, 3)
+    assert tea.list_times("#main", "Updates") == ["Tue 1 11:00", "Wed 2 11:00"]
+    assert [tea.list_times(name, "Updates") for name in ("ben", "eve")] == [[], ["Tue 1 11:02"]]
+
+
+async def test_group_reminders_count_towards_the_senders_limit(tea: ChatAndEmailWorld) -> None:
+    await invite_eve(tea)
+    for hour in range(11, 15):
+        await tea.send("ana", f'/remind "Updates {hour}" "today {hour}:00" to:group')
+    await advance_to(tea, 3)
+    assert tea.list_times("eve", "Updates") == ["Tue 1 11:02", "Tue 1 12:02", "Tue 1 13:02", "Wed 2 09:00"]
+
+
+async def test_a_new_link_is_announced_without_repeating_a_move(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/meet "Plenary" "17 december 14:00"')
+    await advance_to(tea, 2, 12)
+    await tea.send("ana", '/meeting edit M-1 "18 december 14:00"')
+    await advance_to(tea, 2, 13)
+    await tea.send("ana", "/meeting edit M-1 link:https://meet.example/new")
+    await tea.send("ana", '/poll open "Adopt?"')  # The meeting is then one row of a message.
+    await advance_to(tea, 18)
+    assert tea.list_times("ben", "Moved to") == ["Wed 2 12:02"]
+    assert tea.list_times("ben", "meet.example/new") == ["Thu 3 09:00", "Thu 17 09:00"]
+
+
+@pytest.mark.parametrize(
+    ("name", "line"), [("ben", "/member leave confirmed:yes"), ("ana", '/member remove @ben "Moved"')]
+)
+async def test_an_assignee_who_leaves_has_not_declined(tea: ChatAndEmailWorld, name: str, line: str) -> None:
+    await tea.send("dan", '/action add "Draft" who:"@ben, @cleo"')
+    await tea.send(name, line)
+    await advance_to(tea, 3)
+    (message,) = tea.list_messages("dan", "ben has left the group.")
+    assert "declined" not in message.text
+
+
+@pytest.mark.parametrize(("due", "time"), [("wednesday", "Thu 3 17:00"), ("wednesday 20:00", "Wed 2 17:00")])
+async def test_a_task_without_a_time_is_overdue_when_its_readers_day_has_ended(
+    tea: ChatAndEmailWorld, due: str, time: str
+) -> None:
+    await tea.send("ana", "/group settings zone:Asia/Tokyo")
+    await tea.send("ana", "/settings zone:Asia/Tokyo")
+    await tea.send("ben", "/settings zone:America/Los_Angeles")
+    await tea.send("ana", f'/action add "Draft" who:@ben due:"{due}"')
+    await advance_to(tea, 2, 18)
+    assert ("overdue" in (await tea.send("ben", "/digest show")).text.lower()) is (time == "Wed 2 17:00")
+    await advance_to(tea, 5)
+    assert tea.list_times("ben", "Overdue") == [time]

@@ -9,7 +9,7 @@ from bot.blocks import Button, Heading, Paragraph, StatusLine, list_warnings
 from bot.contracts.interactions import Reply, UserLocale
 from bot.framework.drafts import find_undo_button
 from bot.frozen import frozen
-from bot.i18n import Bold, LazyText, Text, TextArg
+from bot.i18n import Bold, LazyText, Text, TextArg, to_text
 from bot.rendering.formatter import PlainMarkup, format_text
 
 MAX_TOAST_WORDS: Final = 5
@@ -22,7 +22,7 @@ class Toast:
     """What the page that follows a change says about it."""
 
     text: LazyText
-    """A message, of which only the first sentence is shown."""
+    """A message, of which only the first sentence is shown, unless it begins with a promise."""
     undo_button: Button | None
     warnings: tuple[LazyText, ...]
     """They are shown above the page's content."""
@@ -30,27 +30,42 @@ class Toast:
     """The id of the element that has changed, or ""."""
 
     def format_text(self, locale: UserLocale) -> str:
-        """Translate the first sentence, without its full stop."""
-        return _SENTENCE_END.split(format_text(self.text, locale, PlainMarkup()))[0]
+        """Translate the first sentence, without its full stop, or else all of a promise."""
+        text = format_text(self.text, locale, PlainMarkup())
+        return text if _is_promise(self.text) else _SENTENCE_END.split(text)[0]
 
 
 def make_toast(reply: Reply, audit_description: Text | None, row_id: str) -> Toast:
-    """Make a toast of a reply's first sentence, or else of the description of its audit entry, whichever is short."""
+    """Make a toast of a reply's first sentence, or else of the description of its audit entry, whichever is short.
+
+    A reply that begins by saying when something will happen is kept, because no page shows that time.
+    """
     blocks = [block for block in reply.blocks if isinstance(block, Heading | Paragraph | StatusLine)]
     openings = [block.label or block.text if isinstance(block, StatusLine) else block.text for block in blocks[:1]]
-    candidates = map(_find_short_opening, (*openings, audit_description))
+    candidates = (
+        *map(to_text, filter(_is_promise, openings)),
+        *map(_find_short_opening, (*openings, audit_description)),
+    )
     lines = [block.full_text_with_symbol if isinstance(block, StatusLine) else block.text for block in blocks]
     warnings = [warning for line in lines for warning in list_warnings(line)]
     return Toast(next(filter(None, candidates), Text("Saved")), find_undo_button(reply.blocks), tuple(warnings), row_id)
 
 
+def _is_promise(text: TextArg) -> bool:
+    opening = _find_opening(text)
+    return opening is not None and opening.source.endswith(" by {time}.")
+
+
 def _find_short_opening(text: TextArg | None) -> Text | None:
     """Return the message with which a text begins, if its first sentence is short and has no arguments."""
+    opening = _find_opening(text)
+    sentence = _SENTENCE_END.split(opening.source)[0] if opening else ""
+    return opening if "{" not in sentence and len(sentence.split()) <= MAX_TOAST_WORDS else None
+
+
+def _find_opening(text: TextArg | None) -> Text | None:
     if isinstance(text, Bold):
-        return _find_short_opening(text.content)
-    if not isinstance(text, Text):
-        return None
-    if joined := _ONLY_PLACEHOLDERS.fullmatch(text.source):
-        return _find_short_opening(text.args[joined[1]])
-    sentence = _SENTENCE_END.split(text.source)[0]
-    return text if "{" not in sentence and len(sentence.split()) <= MAX_TOAST_WORDS else None
+        return _find_opening(text.content)
+    if isinstance(text, Text) and (joined := _ONLY_PLACEHOLDERS.fullmatch(text.source)):
+        return _find_opening(text.args[joined[1]])
+    return text if isinstance(text, Text) else None

@@ -248,7 +248,7 @@ def render_holidays_changed(context: MessageContext[UnitOfWork]) -> MessageConte
     group = people.get_group(context.tx, group_id)
     facts = audit.get_facts(context.tx, group_id, seq)
     days = tuple(map(DayRange.deserialize, facts["days"]))
-    return _render_holiday_message(context, group, days, is_added=facts["value"] == "added")
+    return _render_holiday_message(group, days, is_added=facts["value"] == "added")
 
 
 def render_holiday_reminder(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -256,11 +256,9 @@ def render_holiday_reminder(context: MessageContext[UnitOfWork]) -> MessageConte
     group_id, _, period = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
     days = DayRange.deserialize(period)
-    return _render_holiday_message(context, group, (days,), is_added=True) if days in group.holidays else None
+    return _render_holiday_message(group, (days,), is_added=True) if days in group.holidays else None
 
 
-def _render_holiday_message(
-    context: MessageContext[UnitOfWork], group: GroupProfile, days: Breaks, *, is_added: bool
-) -> MessageContent:
-    texts = selectors.describe_holiday_change(context, group, days, is_added=is_added, has_titles=True)
-    return MessageContent(tuple(map(Paragraph, texts)), group.locale, notification_text=texts[0])
+def _render_holiday_message(group: GroupProfile, days: Breaks, *, is_added: bool) -> MessageContent:
+    text = configuration.format_holiday_change(days, is_added=is_added)
+    return MessageContent((Paragraph(text),), group.locale, notification_text=text)

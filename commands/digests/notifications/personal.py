@@ -195,6 +195,7 @@ def _make_reader(ctx: Context, group_id: int, since: datetime, until: datetime) 
         until=until,
         is_for_coordinator=membership is not None and membership.is_coordinator,
         person_id=ctx.person_id,
+        reader_timezone=ctx.locale.timezone,
     )
 
 

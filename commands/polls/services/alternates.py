@@ -85,4 +85,5 @@ def _restore_member(ctx: Context, replaced: ReplacedMember) -> None:
     objections.transfer_from_alternate(tx, poll.id, alternate, member)
     voter_rolls.remove_from_roll(tx, poll.id, replaced.alternate_membership_id)
     alternates.restore_absent_voter(tx, poll.id, replaced.membership_id)
+    delivery_log.schedule_notification_planning(tx, replaced.person_id, ctx.now)
     log_poll_event(ctx, poll, PollAudit.ALTERNATE_REVOKED, member, {"participant": member, "alternate": alternate})

@@ -122,16 +122,16 @@ def _find_stakeholder_group(ctx: Context, text: str) -> Audience | None:
 
 
 def suggest_audiences(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
-    """Suggest the caller, the group's channel, and the group's rotations, stakeholder groups and members."""
+    """Suggest the caller, the whole group, and its rotations, stakeholder groups and members."""
     keywords = [Suggestion(keyword.value, label) for keyword, label in AUDIENCE_KEYWORDS.labels]
     suggestions = [keyword for keyword in keywords if text.casefold() in keyword.value]
     if ctx.membership_or_none is None:
         return suggestions
-    if not groups.list_channel_addresses(ctx.tx, ctx.group.id):
-        suggestions = [keyword for keyword in suggestions if keyword.value != WHOLE_GROUP.argument]
-    for rotation in rotations.list_active(ctx.tx, ctx.group.id):
-        if normalize_name(text) in normalize_name(f"{rotation.short_id} {rotation.role}"):
-            suggestions.append(Suggestion(rotation.short_id, views.format_holder(rotation.role)))
+    suggestions += (
+        Suggestion(rotation.short_id, views.format_holder(rotation.role))
+        for rotation in rotations.list_active(ctx.tx, ctx.group.id)
+        if normalize_name(text) in normalize_name(f"{rotation.short_id} {rotation.role}")
+    )
     suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, text, accept_all_entities)
     names = people.suggest_member_names(ctx.tx, ctx.group.id, text, _MAX_SUGGESTED_MEMBERS)
     taken = {suggestion.value for suggestion in suggestions}
@@ -139,7 +139,9 @@ def suggest_audiences(ctx: Context, text: str, is_suitable: SuggestionFilter) ->
 
 
 def list_members(tx: UnitOfWork, reminder: Reminder, now: datetime) -> list[Member]:
-    """List the active members whom a reminder for others is addressed to now. Other reminders have none."""
+    """List the active members who would get a reminder privately now. A personal one has none."""
+    if reminder.is_for_group:
+        return memberships.list_without_channel(tx, reminder.group_id)
     if reminder.stakeholder_id is not None:
         return memberships.list_in_stakeholder_group(tx, reminder.group_id, reminder.stakeholder_id)
     numbers = list(reminder.addressee_numbers)

@@ -77,7 +77,7 @@ async def test_ambiguous_day_of_the_month_asks_whether_to_repeat(world: World) -
     assert "every month on the first Monday" in (await ana.click("Every month")).text
 
 
-async def test_group_reminder_is_posted_in_every_channel_and_deleted_after_a_day(world: World) -> None:
+async def test_group_reminder_is_posted_in_every_channel_and_stays(world: World) -> None:
     ana, ben, cleo = await add_three_members(world)
     await ana.send("/group channel group:Tea", "#second")
     response = await ben.send('/remind "The report is due" "friday 15:00" to:group')
@@ -85,12 +85,8 @@ async def test_group_reminder_is_posted_in_every_channel_and_deleted_after_a_day
     assert (await cleo.send("/reminder cancel N-1", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     response = await world.advance(days=4)
     assert response.get_post() == response.get_post("#second") == "Reminder from ben: The report is due"
-    await world.advance(hours=4)
+    await world.advance(days=7)
     world.get_message("The report is due")
-    await world.advance(hours=2)
-    assert not any("The report" in message.text for message in world.simulation.recorder.messages.values()), (
-        "a day later"
-    )
     assert await list_audit_kinds(world, "N-1") == ["reminder.added"]
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+import pytest
 import sqlalchemy as sa
 
 _EVENTS = ("do_execute", "do_executemany")
@@ -22,7 +23,9 @@ def record_statements() -> Iterator[list[str]]:
     for event in _EVENTS:
         sa.event.listen(sa.Engine, event, record)
     try:
-        yield statements
+        with pytest.MonkeyPatch.context() as patch:
+            patch.delenv("CONVENOR_CHECK_WAKE_UPS", raising=False)  # Its statements would be counted.
+            yield statements
     finally:
         for event in _EVENTS:
             sa.event.remove(sa.Engine, event, record)

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from bot.domain.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW
 from bot.framework.inbox import InboxItem
+from bot.rendering.phrases import format_lost_assignee, format_participant
 from commands.common.context import Context
 from commands.common.offices.announcement_texts import describe_announcement
 from commands.community.account.views import inbox
+from storage import audit
 from storage.account import change_notices, notifications
 from storage.account.change_notices import ChangeNotice
+from storage.audit_kinds import ActionItemAudit
 from storage.members import memberships
 
 
@@ -33,9 +37,18 @@ def list_change_notice_items(ctx: Context) -> Iterable[InboxItem]:
             yield from _list_announcement_items(ctx, notice)
             continue
         has_page = ctx.registry.find_page_command(notice.entry.subject) is not None
-        yield inbox.make_change_notice_item(
+        item = inbox.make_change_notice_item(
             notice, ctx.registry.audit.descriptions[notice.entry.kind], has_page=has_page
         )
+        yield _name_lost_assignee(ctx, notice, item) if notice.entry.kind == ActionItemAudit.DECLINED else item
+
+
+def _name_lost_assignee(ctx: Context, notice: ChangeNotice, item: InboxItem) -> InboxItem:
+    """Say who has declined an action item or left. The entry's actor may be whoever removed them."""
+    facts = audit.get_facts(ctx.tx, notice.group_id, notice.entry.seq)
+    number = min(set(facts["from"]) - set(facts["to"]) or facts["from"])  # It may have returned to the same person.
+    former = memberships.get_participant(ctx.tx, notice.group_id, number)
+    return replace(item, news=format_lost_assignee(format_participant(former), has_left=not former.is_active))
 
 
 def _list_announcement_items(ctx: Context, notice: ChangeNotice) -> Iterable[InboxItem]:

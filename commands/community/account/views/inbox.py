@@ -212,9 +212,10 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, *, has_page
     """Return the inbox item for a change notice. `event_label` is the audit log's wording of the change."""
     kind = notice.entry.kind
     actor = format_name_or_placeholder(notice.actor_name)
+    lines: list[LazyText] = [Text("By {name}.", name=actor)] if notice.actor_name else []
     if kind == GroupAudit.SETTING_CHANGED:  # No other setting has a notice.
         event_label = Text("Holidays changed")
-    lines: list[LazyText] = [Text("By {name}.", name=actor)] if notice.actor_name else []
+        lines = []
     if notice.headline and not notice.is_undone:
         (paragraph,) = deserialize_reply(notice.headline).blocks
         assert isinstance(paragraph, Paragraph)

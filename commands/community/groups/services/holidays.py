@@ -14,7 +14,6 @@ from bot.domain.members import GroupProfile
 from bot.domain.notifications import DAY, MAX_HOLIDAY, make_default_schedule
 from bot.errors import require_change
 from bot.framework.events import GroupHolidayChanged
-from bot.rendering.phrases import join_lines
 from bot.rendering.reply_json import serialize_text
 from commands.common.audit_log import log_group_event
 from commands.common.context import Context
@@ -62,7 +61,8 @@ def set_holidays(ctx: Context, holidays: Breaks) -> HolidayUpdate:
         undo_state=HolidayChange(before, holidays),
         remaining=selectors.list_holidays(ctx),
         effects=(
-            *selectors.describe_holiday_change(ctx, ctx.group, days, is_added=bool(added), has_titles=True),
+            configuration.format_holiday_change(days, is_added=bool(added)),
+            *configuration.format_affected_dates(selectors.describe_affected_dates(ctx, days), is_added=bool(added)),
             *reports,
         ),
         delivery=_announce_holiday(ctx, seq, days, is_added=bool(added)),
@@ -77,7 +77,7 @@ def _announce_holiday(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -
     is_soon = any((period.first - today).days <= SHORT_NOTICE_DAYS for period in days + selectors.list_holidays(ctx))
     policy = policies.URGENT_CHANGE if is_soon else policies.NOTICE
     person_ids = people.list_email_only_person_ids(ctx.tx, group.id)
-    headline = join_lines(*selectors.describe_holiday_change(ctx, group, days, is_added=is_added, has_titles=False))
+    headline = configuration.format_holiday_change(days, is_added=is_added)
     change_notices.add_change_notice(
         ctx, seq, group.name, person_ids, headline=serialize_text(headline), speed=policy.speed
     )

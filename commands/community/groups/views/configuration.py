@@ -24,7 +24,6 @@ from commands.community.groups.commands import ChannelChangeChoice, ManageChanne
 from commands.community.groups.domain import GroupChannel, HolidayUpdate, SettingsChange
 
 MAX_LISTED_SERIES: Final = 12
-NOT_PAUSED_TEXT: Final = Text("Open polls, single meetings, one-off deadlines and personal reminders are not affected.")
 JOIN_POLICY_LABELS = {
     JoinPolicy.OPEN: Text("anyone in the channel can join"),
     JoinPolicy.APPROVED: Text("joining requires a coordinator’s approval"),
@@ -289,32 +288,29 @@ def format_missing_permissions(permissions: Iterable[OptionalPermission]) -> Laz
 
 
 def render_holiday_update(group: GroupProfile, update: HolidayUpdate, undo_buttons: Sequence[Button]) -> Reply:
-    """Confirm a change of holidays, and warn of the dates that it affects. The channel's post has the rest."""
+    """Confirm a change of holidays, and warn of the dates that it affects."""
     headline, *effects = update.effects
-    warnings = (StatusLine(None, effect, Tone.WARNING) for effect in effects if effect != NOT_PAUSED_TEXT)
+    warnings = (StatusLine(None, effect, Tone.WARNING) for effect in effects)
     buttons = [*undo_buttons, *make_holiday_removal_buttons(group, update.remaining)]
     return Reply.from_parts(headline, warnings, update.delivery, ButtonRow(buttons))
 
 
-def format_holiday_change(days: Breaks, series: Sequence[LazyText], *, is_added: bool) -> list[LazyText]:
-    """Format a change of holidays, given a line for each series that it affects."""
+def format_holiday_change(days: Breaks, *, is_added: bool) -> Text:
+    """Tell members that some days have become holidays, or no longer are."""
     period = describe_breaks(days)
+    if is_added:
+        return Text("The group is on holiday {period}. Everything that repeats is paused.", period=period)
+    return Text("The group’s holiday {period} has been called off. The usual dates apply again.", period=period)
+
+
+def format_affected_dates(series: Iterable[LazyText], *, is_added: bool) -> list[LazyText]:
+    """Say which dates a change of holidays drops or restores, if any, given a line for each series."""
     lines = list(series)
     if len(lines) > MAX_LISTED_SERIES:
         hidden = len(lines) - MAX_LISTED_SERIES
         lines[MAX_LISTED_SERIES:] = [Plural("{n} more series is affected.", "{n} more series are affected.", n=hidden)]
-    if not is_added:
-        ended = Text("The group’s holiday {period} has been called off.", period=period)
-        return [ended, join_lines(Text("These dates apply again:"), *lines)] if lines else [ended]
-    texts: list[LazyText] = [
-        Text(
-            "The group is on holiday {period}. Everything that repeats is paused.",
-            period=period,
-        )
-    ]
-    if lines:
-        texts.append(join_lines(Text("These dates are dropped:"), *lines))
-    return [*texts, NOT_PAUSED_TEXT]
+    heading = Text("These dates are dropped:") if is_added else Text("These dates apply again:")
+    return [join_lines(heading, *lines)] if lines else []
 
 
 def format_holidays(holidays: Breaks) -> Text:
