@@ -129,6 +129,18 @@ async def test_slack_digest_gathers_open_work(slack: SlackRig) -> None:
     assert "Publish the report?" in digest.block_text
 
 
+async def test_slack_record_becomes_a_decision(slack: SlackRig) -> None:
+    ana, ben = await create_slack_group(slack)
+    posted = await ana.run_command(f'agreed "Rent the hall" yesterday present:<@{ana.id}> <@{ben.id}>')
+    await ana.submit_modal(await ana.click_for_modal("Record another", posted), {"decision": "Buy a piano"})
+    form = await ben.click_for_modal("Dispute", slack.get_message("P-2"))
+    await ben.submit_modal(form, {"text": "We only asked the price."})
+    await slack.advance(days=4)
+
+    assert "2 of 2 present" in slack.get_message("Nobody disputed it").block_text
+    assert "Buy a piano" not in (await ben.run_command("decision list")).block_text
+
+
 # Discord
 
 
@@ -147,6 +159,16 @@ async def create_discord_group(discord: Simulation) -> tuple[Member, Member]:
     await ana.click("Civil society", ready.data)
     await ben.select_options("Government", on=discord.get_message("Tea"))
     return ana, ben
+
+
+async def test_discord_record_is_corrected_and_becomes_a_decision(discord: Simulation) -> None:
+    ana, ben = await create_discord_group(discord)
+    await ana.submit_modal(await ana.run_line("agreed"), decision="Rent the hall", present=f"{ana.id}|{ben.id}")
+    details = await ana.click("Details", discord.get_message("2 of 2 present"))
+    await ana.submit_modal(await ana.select_options("Edit record", on=details.data), question="Rent a room")
+    await discord.advance(days=4)
+
+    assert "Rent a room. Agreed on" in (await ben.run_command("decision list")).text
 
 
 async def test_discord_poll_becomes_a_decision(discord: Simulation) -> None:

@@ -37,8 +37,15 @@ FilterText = Annotated[str, Field(max_length=200, pattern=r"^[^\x00-\x1f\x7f-\x9
 """One line of text in a filter."""
 FilterNumber = Annotated[int, Field(ge=1, lt=2**31)]
 """An id in a filter, within the range of an integer column."""
-RequestPersonId = Annotated[int, Field(strict=True, ge=1, lt=10**9), PlainSerializer(lambda number: f"#{number}")]
-"""A person's id in a request body. It is serialised as the argument of a command, such as "#7"."""
+RequestPersonId = Annotated[
+    int,
+    Field(strict=True, ge=1, lt=10**9),
+    PlainSerializer(lambda value: f"#{value}" if isinstance(value, int) else value),
+]
+"""A person's id in a request body. It is serialised as the argument of a command, such as "#7".
+
+In a union with a name, Pydantic passes the name to this serialiser too.
+"""
 _DATE_PATTERN: Final = r"2[0-9]{3}-[0-9]{2}-[0-9]{2}"
 
 

@@ -42,10 +42,8 @@ async def test_record_from_the_api_is_disputed_from_its_email(site: Site) -> Non
     await site.world.advance(hours=1)
     (email,) = site.mail_server.take_emails()
     assert "with you present" in get_email_text(email)
-    print(email["subject"], get_email_text(email))
     browser = site.make_client()
-    form = await browser.get(get_email_link(email))
-    print(form.visible_text)
+    form = await browser.click("Dispute", await browser.get(get_email_link(email)))
     await browser.click("Dispute", form, **{"f-text": "We agreed only to ask for a price"})
     await site.world.advance(days=7)
     assert (await api.get("polls/P-1"))["outcome"]["label"] == "Disputed"

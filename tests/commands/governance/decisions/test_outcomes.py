@@ -71,7 +71,7 @@ async def test_multipart_poll_shows_its_turnout_and_each_designation(world: Worl
     ana, ben, *_ = await close_call_on_report(world)
     assert "Adopt the report Determine the outcome. 4 of 5 members voted." in await read_reply(ana, "/outcome")
     await ana.send('/outcome P-1 "full consensus = others | consensus = 2" "All was weighed"')
-    expected = "Adopt the report. 3 of 3 items passed. Full consensus: items 1 and 3. Consensus: item 2."
+    expected = "3 of 3 items passed, as determined by ana. Full consensus: items 1 and 3. Consensus: item 2."
     assert expected in await read_reply(ben, "/decision list")
     page = (await fetch_page_as(ben, "/~1/P-1")).partition("Summary for minutes")[0]
     assert page.count("All was weighed") == 1, "below the whole, and at no part"
