@@ -9,11 +9,11 @@ from bot.blocks import ButtonRow
 from bot.contracts.interactions import FieldType, FormField, Reply, Suggestion
 from bot.domain.charters import DEFAULT_CITATION_PREFIX
 from bot.domain.polls.methods import VotingMethod
+from bot.framework import new_menu
 from bot.framework.commands import NewMenuItem
 from bot.framework.permissions import list_allowed_create_menu_items, require_permission
 from bot.framework.signature import get_signature
 from bot.i18n import Text
-from commands.common import new_menu
 from commands.common.context import Context
 from commands.polls.commands.opening import (
     BALLOT_PARAM,

@@ -8,7 +8,7 @@ from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupStatus
 from bot.errors import CommandError, ErrorCode, not_found_error
-from bot.framework import hooks
+from bot.framework import hooks, new_menu
 from bot.framework.buttons import make_cancel_button, make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.drafts import find_last_change
@@ -18,7 +18,6 @@ from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
 from bot.framework.undo import execute_undo
 from bot.i18n import Text
-from commands.common import new_menu
 from commands.common.context import Context
 from commands.community.account.commands import ShowInbox, ShowNewMenu, UndoLastAction
 from commands.community.account.views import inbox
