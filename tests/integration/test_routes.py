@@ -442,8 +442,9 @@ async def test_result_does_not_join_a_confidential_message(tea: ChatAndEmailWorl
 
 async def test_result_causes_no_email_to_an_invitee_who_was_not_asked(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "fay", accepts=False)
-    await decide_poll(tea)
-    await tea.world.advance(days=12)
+    tea.received.clear()
+    await tea.send("ana", '/poll open "Publish?" closes:"in 5 hours"')  # She has had today's email.
+    await tea.world.advance(days=13, hours=4)
     assert tea.list_messages("fay") == []
     await tea.send("ana", '/poll open "Adopt?"')
     await tea.world.advance(days=1)
