@@ -103,7 +103,7 @@ CASES = {
     "objection resolve": CancellationCase(OBJECTION, "ben: /objection resolve O-1", "It costs too much", "/poll P-1"),
     "objection withdraw": CancellationCase(OBJECTION, "ben: /objection withdraw O-1", "It costs too much", "/poll P-1"),
     "objection overrule": CancellationCase(
-        ("ana: /member role @dan facilitator", *OBJECTION),
+        ("ana: /charter propose consent", "ana: /member role @dan facilitator", *OBJECTION),
         f'dan: /objection overrule O-1 "{REASON}"',
         "It costs too much",
         "/poll P-1",
@@ -263,7 +263,7 @@ async def test_undo_works_once_and_expires_after_an_hour(world: World) -> None:
 
 
 async def test_undo_keeps_later_edits_and_requires_permission(world: World) -> None:
-    ana, _, _, dan = await create_group(world)
+    ana, _, _, dan = await create_group(world, charter="consent")
     await run_lines(world, *MEETING, "ana: /member role @dan facilitator", "dan: /meeting edit M-1 15:00")
     await ana.send("/meeting edit M-1 16:00")
     assert (await dan.send("/undo confirmed:yes", expect="refusal")).text == (

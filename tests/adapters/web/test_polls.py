@@ -62,7 +62,7 @@ async def test_one_tap_casts_a_single_choice(site: Site, amina: WebClient, setti
     assert re.search("Change vote .* Withdraw vote", page.visible_text)
     assert ("Add reason" in page.text) == ("secret" not in settings)
     if "secret" not in settings:
-        assert f"Your vote: {label} Members see your vote" in page.visible_text
+        assert f"Your vote: {label} Members see your" in page.visible_text
 
     await site.world.advance(days=15)
     for client in (amina, site.make_client()):

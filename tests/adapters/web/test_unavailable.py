@@ -21,6 +21,7 @@ async def ana(site: Site) -> WebClient:
     for member in site.world.get_actors("ben", "cleo", "dan", "eva"):
         await member.send("/join government")
     await site.world.advance(minutes=1)
+    await chair.send("/charter propose consent")
     await chair.send('/poll open "Adopt the work plan?" method:consent')
     await site.world.get_actor("ben").send('/object P-1 "Three pilots are too many."')
     await chair.send('/action add "Book a room" who:@ben')

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from bot.domain.polls.poll_rules import PollRules
+from storage.polls.polls import Poll
+from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.snapshot import cached_setup
@@ -233,3 +236,17 @@ async def test_compulsory_secret_ballots_make_consensus_non_binding(world: World
     ana, *_ = await create_five(world, 'majority overrides:"visibility=secret"')
 
     assert "non-binding" in await read(ana, OPEN)
+
+
+async def test_poll_of_an_earlier_release_keeps_its_quorum_after_an_edit(world: World) -> None:
+    def restore_old_rules(tx: UnitOfWork) -> None:
+        poll = tx.get_one(Poll, 1)
+        poll.rules = PollRules(poll.method, decision_quorum=1)
+
+    ana, *_ = await create_five(world)
+    await ana.send(OPEN)
+    await world.app.store.write(restore_old_rules)
+
+    await ana.send(EDIT)
+
+    assert "No responses." in await read_result(ana)

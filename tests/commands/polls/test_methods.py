@@ -39,14 +39,10 @@ OUTCOME_CASES = [
     ("method:gradients", "1 6 8", "Rejected. 2 voted in favour, but 1 person blocked the proposal."),
     ("method:fist", "5 3 abstain", "Passed. Yes: 2. No: 0. Abstained: 1."),
     ("method:fist", "5 2 abstain", "Rejected. 1 voted in favour, but 1 person blocked the proposal."),
-    ("method:lazy-consensus", "", "No responses. No decision was made."),
-    (
-        "method:lazy-consensus",
-        "agree",
-        "No objections. 1 agreed. The result is non-binding because the quorum of 2 was not met.",
-    ),
+    ("method:lazy-consensus", "", "Passed without objection. 0 agreed; 5 were notified and silent."),
+    ("method:lazy-consensus", "agree", "Passed without objection. 1 agreed; 4 were notified and silent."),
     (CALL, "agree agree", "Passed. 2 agreed. There are no open objections."),
-    (CALL, "abstain abstain", "Rejected."),
+    (CALL, "abstain abstain", "No consensus."),
     (RANKED, "1>2 2>1 3>2 2 1", "Nairobi. Next in the ranking: Geneva, Montevideo."),
     (RANKED, "1>2 2>1 abstain 2 1", "Tie. Geneva, Nairobi."),
     (f"{RANKED} rule:schulze", "1>2 2>1", "Tie. Geneva, Nairobi."),
@@ -98,7 +94,7 @@ async def test_silence_of_absent_members_is_not_agreement(world: World) -> None:
         await actor.send("/member away since:2026-11-30 until:2026-12-31")
     await ana.send('/poll open "Give Ana the budget?" method:lazy-consensus')
     await world.advance(days=7)
-    assert "No responses. No decision was made." in " ".join((await ana.send("/poll show P-1")).text.split())
+    assert "No decision." in " ".join((await ana.send("/poll show P-1")).text.split())
 
 
 async def test_hum_stores_no_individual_ballots(world: World) -> None:

@@ -32,7 +32,7 @@ async def test_agree_to_all_keeps_existing_objections(world: World) -> None:
     assert "Items with objections: 2 and 3." in render_plain_text(world.get_message(REPORT).blocks, UserLocale())
     assert "2 objections are awaiting a response" in (await ana.send("/inbox")).text
     response = await world.advance(days=7)
-    assert "3 of 5 items passed. Passed: items 1, 4 and 5. Rejected: items 2 and 3." in " ".join(response.posts)
+    assert "3 of 5 items passed. Passed: items 1, 4 and 5. No consensus: items 2 and 3." in " ".join(response.posts)
     assert (await dan.send("/decision list")).text.count("D-1") == 1
     assert "Passed." in (await dan.send("/decision show D-1.4")).text
     await dan.send("/decision show D-1.2", expect="refusal")

@@ -47,7 +47,7 @@ async def test_edited_item_loses_only_its_own_votes(world: World) -> None:
     response = await ana.send('/poll P-1.3 edit "Salaries" confirmed:yes')
     assert "Item 3 was edited" in response.get_post()
     assert "on item 3 no longer count" in (await ben.send("/inbox")).text
-    assert "changed it" not in (await cleo.send("/inbox")).text
+    assert "Earlier votes still count" in (await cleo.send("/inbox")).text
     assert (await dan.click("Agree to all", expect="refusal")).error_code is ErrorCode.CONFLICT, (
         "he has not seen this part"
     )
@@ -121,7 +121,7 @@ async def test_objection_survives_an_edit_and_agree_to_all(world: World) -> None
         assert response.text.startswith("You agreed to 2 of the items. Your earlier vote on 1 other item is unchanged.")
         assert "Item with an objection: 2." in read_poll_card(world)
     await world.advance(days=7)
-    assert "Rejected: item 2." in read_poll_card(world)
+    assert "No consensus: item 2." in read_poll_card(world)
 
 
 async def test_canceled_item_blocks_nothing_and_keeps_its_votes(world: World) -> None:
@@ -211,7 +211,9 @@ async def test_poll_closes_early_only_when_every_item_is_certain(world: World) -
 
 
 async def test_call_with_a_quorum_reminds_of_unanswered_items(world: World) -> None:
-    ana, ben, cleo, _ = await open_multipart_poll(world, f'/call "{KEEP}" {THREE_ITEMS}')
+    ana, ben, cleo, _ = await open_multipart_poll(
+        world, f'/poll "{KEEP}" {THREE_ITEMS} method:call-for-consensus quorum:1/2'
+    )
     await ben.send("/vote P-1 agree 1")
     await cleo.send("/vote P-1 agree 1, 2")
     await ana.send("/poll P-1.3 cancel")
@@ -239,4 +241,4 @@ async def test_agreeing_to_a_named_item_withdraws_the_objection(world: World) ->
         await ben.send(f'/object P-1.{item} "Too much"')
     assert "Your objection has been withdrawn." in (await ben.send("/vote P-1 agree 2, 3")).text
     await world.advance(days=7)
-    assert "Rejected: item 1." in read_poll_card(world)
+    assert "No consensus: item 1." in read_poll_card(world)

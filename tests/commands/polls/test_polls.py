@@ -69,7 +69,7 @@ async def test_absent_member_can_vote(world: World) -> None:
             ["agree", "stand aside"],
             "Passed. 1 agreed. There are no open objections.",
         ),
-        ("Adopt? method:consent", ["stand aside", "stand aside"], "Rejected. No one agreed."),
+        ("Adopt? method:consent", ["stand aside", "stand aside"], "No consensus. No one agreed."),
         ("Adopt? quorum:3/4", ["yes"], "No result. 1 of 4 members voted. The quorum of 3 was not met."),
         ("Adopt? threshold:3/4", ["yes", "yes", "no", "yes"], "Passed. It needed three quarters. Yes: 3 No: 1"),
         ("Adopt? threshold:3/4", ["yes", "no"], "Rejected. It needed three quarters. Yes: 1 No: 1"),

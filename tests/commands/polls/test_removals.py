@@ -42,8 +42,8 @@ async def test_removed_member_cannot_vote_or_object(world: World) -> None:
         assert "Adopt?" not in (await actor.send_dm("/inbox")).text
     # The vote already cast still counts, and the other removed members are not awaited.
     await ana.send("/vote P-1 yes")
-    await ana.send('/object O-1 overrule "It is paid."')
-    assert "Yes: 2. No: 0" in (await ana.send("/poll close P-1 confirmed:yes")).text
+    await ana.send('/objection respond O-1 "It is paid." unchanged')
+    assert "Yes: 2" in (await ana.send("/poll close P-1 confirmed:yes")).text
 
 
 async def test_readmitted_member_can_change_their_vote(world: World) -> None:

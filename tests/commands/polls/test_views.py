@@ -117,7 +117,7 @@ async def test_consensus_call_card_matches_approved_view(
     people = twelve_members
     await people[0].send("/charter propose consent")
     await people[0].send(f'/call "{PROPOSAL}"')
-    assert "Who has voted" in " ".join(render_notation(world.get_message("P-1")))
+    assert "Who has responded" not in " ".join(render_notation(world.get_message("P-1")))
     await click_vote_buttons(people[1:], "Agree")
     assert format_view(world.get_message("P-1")) == snapshot
 

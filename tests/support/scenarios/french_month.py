@@ -57,7 +57,7 @@ eva: press "Choisir des horaires" on P-6
 eva: /vote P-6 1
 ben: /poll "Qui anime ?" Ben, Eva votes:secret closes:vendredi
 eva: press "Eva" on P-7
-ben: /poll "Adopter le plan ?" method:consent closes:vendredi
+ben: /poll "Adopter le plan ?" method:consent binding:non closes:vendredi
 chloe: press "D’accord" on P-8
 dia: press "Je reste en retrait" on P-8
 ben: /poll "Fredonner ?" A, B method:hum closes:vendredi

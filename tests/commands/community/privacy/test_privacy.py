@@ -227,7 +227,9 @@ async def test_erased_voters_timezone_counts_until_the_poll_closes(world: World)
 
 
 async def test_ruling_by_an_erased_facilitator_is_kept_anonymously(world: World) -> None:
-    ana, ben, cleo = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": PRIVATE})
+    ana, ben, cleo = await create_group(
+        world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": PRIVATE}, charter="consent"
+    )
     await ana.send("/member role @ben facilitator")
     await ana.send('/poll open "Adopt?" method:consent')
     await cleo.send('/poll vote P-1 object reason:"No budget"')
@@ -264,7 +266,9 @@ async def test_erasure_removes_the_region_from_past_turns(world: World) -> None:
 
 
 async def test_objection_of_an_erased_member_loses_its_text_and_can_be_overruled(world: World) -> None:
-    ana, ben, cleo = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": PRIVATE})
+    ana, ben, cleo = await create_group(
+        world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": PRIVATE}, charter="consent"
+    )
     await ana.send("/member role @ben facilitator")
     await ana.send('/poll open "Adopt?" method:consent')
     await cleo.send('/poll vote P-1 object reason:"No budget"')

@@ -193,7 +193,8 @@ async def test_invalid_reassignments_are_rejected(world: World) -> None:
 
 
 async def test_facilitator_with_an_interest_cannot_overrule_objections(world: World) -> None:
-    ana, ben, cleo, dan = await open_tea_poll(world, "method:consent")
+    ana, ben, cleo, dan = await create_group(world, charter="consent")
+    await ana.send('/poll "Adopt?"')
     await ana.send("/member role @ben facilitator")
     await ana.send("/member role @dan facilitator")
     await cleo.send('/objection raise P-1 "Too dear"')

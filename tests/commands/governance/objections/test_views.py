@@ -15,9 +15,11 @@ PROPOSAL, REASON = "Adopt the draft on rural access?", "The chapter on prices is
 
 
 @cached_setup
-async def open_consent_poll(world: World) -> list[Actor]:
+async def open_consent_poll(world: World, charter: str = "") -> list[Actor]:
     """Open Ana's consent poll. Ben is a facilitator, and Chloé and Dan are members."""
-    actors = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE, "chloé": CIVIL, "dan": CIVIL})
+    actors = await create_group(
+        world, members={"ana": GOVERNMENT, "ben": PRIVATE, "chloé": CIVIL, "dan": CIVIL}, charter=charter
+    )
     await actors[0].send("/member role @ben facilitator")
     await actors[0].send(f'/poll open "{PROPOSAL}" method:consent')
     return actors
@@ -53,7 +55,7 @@ async def test_objector_is_asked_whether_the_response_resolves_it(world: World, 
 
 
 async def test_each_objection_command_has_the_expected_reply(world: World) -> None:
-    ana, ben, chloe, dan = await open_consent_poll(world)
+    ana, ben, chloe, dan = await open_consent_poll(world, "consent")
     await chloe.send(f'/object P-1 "{REASON}"')
     response = await dan.send("/object O-1 support")
     assert response.text == (

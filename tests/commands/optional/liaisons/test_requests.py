@@ -49,7 +49,7 @@ async def test_response_cites_a_poll_and_can_be_disputed(world: World) -> None:
     for actor in (dan, eve):
         await actor.send("/vote P-1 agree", TEAM)
     await world.advance(days=8)
-    cited = "Drafting team responded. We agree. Poll: “Allow closed names” Passed."
+    cited = "Drafting team responded. We agree. Poll: “Allow closed names” Passed without objection."
     assert cited in (await dan.send(response, TEAM)).get_post(), "the Council's members read it"
     assert any("We agree. Poll: “Allow closed names”" in post for post in (await world.advance(days=2)).list_dms("ana"))
     await ana.send('/liaison dispute Q-1 "It names no date"')
