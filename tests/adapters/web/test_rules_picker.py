@@ -65,8 +65,11 @@ async def test_comparison_shows_the_defaults_of_rules_that_a_preset_omits(email_
     assert "Poll results are binding" not in text, "they are binding under both"
 
 
-async def test_change_is_put_to_a_vote_after_the_first_poll(site: Site, email_group: EmailGroup) -> None:
+async def test_change_is_put_to_a_vote_after_the_first_decision(site: Site, email_group: EmailGroup) -> None:
     hana = email_group.hana
+    for name in ("femi", "luz"):
+        voter = site.make_client()
+        await voter.click("Agree", await voter.get(email_group.invitations[name]))
     await site.world.advance(days=9)
     review = await hana.get(f"{GROUP_PATH}/settings/rules/review?preset=majority")
     await hana.click("Put Simple majority to a vote", review)

@@ -27,10 +27,7 @@ async def open_last_call(world: World) -> list[Actor]:
 async def test_guest_comment_reaches_the_chair_and_needs_a_response(world: World) -> None:
     ana, ben, *_, zoe = await open_last_call(world)
     await ben.send("/vote P-1 live")
-    assert "Add a comment" in (await zoe.send('/object P-1 "Clocks drift"', expect="refusal")).text
-    assert (await zoe.click("Add a comment", expect="prompt")).error_code is ErrorCode.INCOMPLETE, (
-        "a window asks for it"
-    )
+    assert "Only members can object." in (await zoe.send('/object P-1 "Clocks drift"', expect="refusal")).text
     response = await zoe.send(COMMENT_COMMAND)
     assert response.text.startswith(
         "Comment posted: “Clocks drift” ana has been asked to respond. "
@@ -109,3 +106,12 @@ async def test_removed_member_cannot_comment(world: World) -> None:
     assert (
         await dan.send(COMMENT_COMMAND, expect="refusal")
     ).text == "You cannot comment because a coordinator has removed you from Tea."
+
+
+async def test_guest_who_objects_to_a_counted_vote_is_offered_a_comment(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await activate_group(world)
+    await ana.send('/poll "Adopt?"')
+    zoe = world.get_actor("zoe")
+    await zoe.send('/object P-1 "Clocks drift"', expect="refusal")
+    await zoe.click("Add a comment", expect="prompt")
