@@ -7,12 +7,14 @@ from functools import partial
 
 from bot.domain.delivery_log import NEWS_PERIOD
 from commands.common.context import Context
+from commands.polls.domain.consensus import can_pass_unless_objected
 from commands.polls.domain.details import CallToVote, is_in_last_call
 from commands.polls.selectors.counts import list_awaited_groups
 from commands.polls.selectors.reach import list_last_call_groups
 from commands.polls.selectors.versions import find_amendment
 from storage.audit import get_participant_name
 from storage.members import people
+from storage.objections.objections import summarize_objections_by_poll
 from storage.polls import participation, poll_changes
 from storage.polls.polls import Poll
 from storage.polls.voters import Voter
@@ -41,6 +43,13 @@ def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> 
         return poll.rules.is_secret and poll.corrected_at is not None and ctx.now - poll.corrected_at <= NEWS_PERIOD
 
     return [(poll, voter) for poll, voter in on_roll if ctx.now < poll.closes_at and is_awaiting(poll, voter)]
+
+
+def get_blocked_poll_ids(tx: UnitOfWork, polls: Sequence[Poll]) -> set[int]:
+    """Return the ids of those polls that silence would carry, but for an open objection to the whole."""
+    promised = [poll for poll in polls if can_pass_unless_objected(poll) and not poll.item_count]
+    summaries = summarize_objections_by_poll(tx, promised) if promised else {}
+    return {poll_id for poll_id, summary in summaries.items() if summary.open_short_ids}
 
 
 def get_call_to_vote(

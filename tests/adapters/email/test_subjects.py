@@ -7,6 +7,7 @@ import pytest
 from adapters.email.gateway import MAX_SUBJECT_LENGTH
 from tests.support.scenarios.invitations import collect_emails
 from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group, open_emailed_poll
+from tests.support.scenarios.web_sessions import submit_command
 from tests.support.web.site import Site, get_email_text
 
 pytestmark = pytest.mark.small
@@ -36,3 +37,12 @@ async def test_receipt_omits_a_secret_vote(site: Site) -> None:
     assert receipt["Subject"] == "Your vote was recorded: Adopt?"
     assert "abstain" not in get_email_text(receipt).lower()
     assert "Sign out everywhere" in get_email_text(receipt)
+
+
+async def test_objection_is_named_and_ends_the_promise_to_pass(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await submit_command(amina, "poll open", question="Tea?", method="consensus")
+    await ana.send('/object P-1 "It is too late."')
+    assert (await collect_emails(site, minutes=5))[AMINA_EMAIL]["Subject"] == "Respond to an objection: Tea?"
+    assert "An objection is open." in (await amina.get("/inbox")).visible_text
