@@ -314,7 +314,7 @@ async def test_group_reminders_count_towards_the_senders_limit(tea: ChatAndEmail
     await invite_eve(tea)
     for hour in range(11, 15):
         await tea.send("ana", f'/remind "Updates {hour}" "today {hour}:00" to:group')
-    await advance_to(tea, 3)
+    await advance_to(tea, 8)  # Monday's digest does not repeat them.
     assert tea.list_times("eve", "Updates") == ["Tue 1 11:02", "Tue 1 12:02", "Tue 1 13:02", "Wed 2 09:00"]
 
 
