@@ -224,7 +224,7 @@ async def test_digest_reports_progress(world: World) -> None:
     assert (digest.count("Draft the survey"), digest.count("shared folder")) == (1, 1)
     assert "Thu 10 Dec · Book a room (cleo)" in digest
     assert "Print the report" not in digest
-    assert "Scribe: ben (civil society), not confirmed" in digest
+    assert "Scribe: ben (government), not confirmed" in digest
     (public,) = (post for post in monday.posts if "Digest for" in post)
     assert "Draft the survey · Fri 4 Dec" in public
     assert not any(words in public for words in ("shared folder", "cleo", "not confirmed"))

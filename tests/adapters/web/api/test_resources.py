@@ -379,6 +379,7 @@ async def test_each_change_returns_its_resource(site: Site, client: ApiClient) -
         ("actions", {"text": "Buy tea"}, "actions/A-1"),
         ("actions/A-1/edit", {"text": "Buy milk"}, "actions/A-1"),
         ("mediations", {"text": "Tea or coffee", "who": [3]}, "actions/A-2"),
+        ("rotations/R-1/volunteer", {}, "rotations/R-1"),
         (f"turns/{turn}/decline", {}, f"turns/{turn}"),
         ("members/me/away", {"until": "2026-12-20T00:00:00Z"}, "members/1"),
         ("members/me/back", {}, "members/me"),
