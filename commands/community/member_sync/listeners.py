@@ -78,7 +78,7 @@ def add_role_holders(ctx: Context, event: RoleHoldersListed) -> None:
 def remove_role_mapping(ctx: Context, event: RoleMappingRemoved) -> LazyText | None:
     """Delete a role mapping and end the memberships that depend on it.
 
-    Coordinators and protected office holders stay members.
+    Coordinators and elected office holders stay members.
 
     Returns:
         A confirmation, or None if the role is not mapped.

@@ -26,9 +26,9 @@ def format_office_holder(member: Member) -> LazyText:
 
 
 def format_coordinators_stay_in_office_notice(coordinators: Sequence[str]) -> LazyText:
-    """Format the notice that coordinators remain in office until members have voted."""
+    """Format the notice that some coordinators remain in office although their terms have ended."""
     return Text(
-        "These coordinators remain in office until members have voted on the role: {names}.",
+        "These coordinators remain in office until they resign or are replaced: {names}.",
         names=join_and(*coordinators),
     )
 

@@ -13,7 +13,8 @@ from tests.support.samples.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll
 from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.offices import advance_past_poll, cast_ballots, open_nominations, read_refusal
-from tests.support.scenarios.web_members import create_web_group
+from tests.support.scenarios.web_members import add_web_member, create_web_group
+from tests.support.scenarios.web_sessions import submit_command
 from tests.support.web.site import Site, get_email_link, get_email_text
 
 
@@ -30,7 +31,7 @@ async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> 
         await visitor.click("Yes", await visitor.get(get_email_link(invited[address])))
     await collect_emails(site, days=8)
 
-    await ana.send('/member elect "Who leads in 2028?" until:2028-12-31 closes:"in 4 days"')
+    await ana.send('/member elect "Who leads in 2028?" until:2028-12-31 closes:"in 7 days"')
     nomination_emails = await collect_emails(site, days=1)
     for address in (KAJA, HLA):
         assert "Who leads in 2028?" in get_email_text(nomination_emails[address])
@@ -48,9 +49,9 @@ async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> 
     assert all(text in public for text in ("Candidates 2", "Kaja Petersen", "Hla"))
     assert "For members only." not in public
     assert "Poll P-2," in public
-    assert "Closes Sun 13 Dec" in (await site.make_client().get("/harmattan/polls")).visible_text
+    assert "Closes Wed 16 Dec" in (await site.make_client().get("/harmattan/polls")).visible_text
 
-    await site.world.advance(days=3)
+    await site.world.advance(days=6)
     ballot_emails = await collect_emails(site, days=1)
     for address in (KAJA, HLA):
         visitor = site.make_client()
@@ -58,7 +59,7 @@ async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> 
         page = await visitor.get(re.findall(r"http\S+/in/\S+", request)[0])
         await visitor.click("Submit vote", page, **{"f-choice 1": "#2"})
     await ana.send("/vote P-3 Hla")
-    result_emails = await collect_emails(site, days=4)
+    result_emails = await collect_emails(site, days=7)
     assert "coordinator until Sun 31 Dec 2028" in get_email_text(result_emails[HLA])
     assert result_emails[KAJA]["Subject"].startswith("Elected: Hla")
     assert "Elected: Hla" in get_email_text(result_emails[KAJA])
@@ -145,3 +146,19 @@ async def test_election_tally_appears_on_page_and_in_json(site: Site) -> None:
     assert document["count"]["pairs"] == [
         {"winner": keys["chi"], "loser": keys["ben"], "winner_votes": 3, "loser_votes": 2}
     ]
+
+
+async def test_recall_page_withdraws_a_recusal_and_labels_the_holders_vote(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    ben = site.world.get_actor("ben")
+    await ana.send("/member add @ben private sector")
+    await ana.send("/charter propose balanced")
+    await site.world.advance(days=15)
+    await ben.send("/member recall @ana")
+    await submit_command(amina, "poll recuse", poll="P-1", confirmed="yes")
+    await amina.click("Withdraw recusal", await amina.get("/harmattan/P-1"))
+    await submit_command(amina, "poll vote", poll="P-1", choice="yes")
+    await cast_ballots("P-1", "yes", ana, ben)
+    await advance_past_poll(site.world)
+    assert "Counted only in the total" in (await amina.get("/harmattan/P-1")).visible_text

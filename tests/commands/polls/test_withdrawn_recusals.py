@@ -36,14 +36,14 @@ async def test_member_returns_to_the_roll_without_their_earlier_vote(world: Worl
 
 
 async def test_recusal_is_final_after_an_alternate_a_removal_or_the_deadline(world: World) -> None:
-    ana, ben, cleo, _ = await create_group(world, members=MEMBERS_AND_OBSERVER)
+    ana, ben, dan, _ = await create_group(world, members=MEMBERS_AND_OBSERVER)
     await appoint_alternate(world)
     await ana.send('/poll "Adopt?"')
-    for member in (ana, ben, cleo):
+    for member in (ana, ben, dan):
         await member.send(RECUSE)
     assert "alternate has taken over" in await read_reply(ben, WITHDRAW, expect="refusal")
-    await ana.send('/member remove @cleo "Has left."')
-    await cleo.send(WITHDRAW, expect="refusal")
+    await ana.send('/member remove @dan "Has left."')
+    await dan.send(WITHDRAW, expect="refusal")
     await world.advance(days=15)
     await ana.send(WITHDRAW, expect="refusal")
 
