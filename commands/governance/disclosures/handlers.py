@@ -24,6 +24,7 @@ from commands.governance.disclosures.domain import ANSWER_CHOICES
 from commands.governance.disclosures.permissions import POLL_QUESTIONS
 from commands.governance.disclosures.views import MUST_RECUSE_TEXT
 from commands.polls.commands.managing import RecuseFromPoll
+from commands.polls.permissions import list_recusal_buttons
 from storage import disclosures
 from storage.charters import policies
 from storage.polls.polls import Poll
@@ -108,7 +109,8 @@ def _declare_interest(ctx: Context, command: Disclose) -> Reply:
     if poll is not None and selectors.has_vote(ctx, poll):
         _require_choice_to_vote(ctx, command, poll)
     is_barred = services.save_statement(ctx, text, poll)
-    return Reply(views.render_statement_saved(poll, is_barred=is_barred))
+    buttons = list_recusal_buttons(ctx, poll) if poll else ()
+    return Reply.from_parts(views.render_statement_saved(poll, is_barred=is_barred), ButtonRow(buttons))
 
 
 def _require_choice_to_vote(ctx: Context, command: Disclose, poll: Poll) -> None:

@@ -26,6 +26,7 @@ async def test_member_returns_to_the_roll_without_their_earlier_vote(world: Worl
     await ben.send(f"/vote {target} yes")
     await ben.send(f"/poll recuse {target} confirmed:yes")
     assert "Withdraw recusal" in await read_reply(ben, f"/poll show {target}")
+    assert "Withdraw recusal" in await read_reply(ben, f'/disclose {target} interest "None" recuse:no')
     await ben.send(f"/vote {target} no", expect="refusal")
     await ben.click("Withdraw recusal")
     await ben.send(f"/poll recuse {target} withdraw:yes", expect="refusal")

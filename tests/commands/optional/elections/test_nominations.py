@@ -209,7 +209,7 @@ async def test_vacancy_is_offered_in_the_order_of_the_vote(world: World) -> None
     ).get_post() == "fay has filled a vacant seat as facilitator until Sun 31 Dec 2028."
     await dan.send("/undo confirmed:yes")
     assert await list_holders(world, Role.FACILITATOR) == {"eve", "fay", "gus"}
-    assert "Their role or term can only be changed by a vote" in await read_refusal(chi, "/member role @fay member")
+    assert "their role or term can only be changed by a vote" in await read_refusal(chi, "/member role @fay member")
 
 
 async def test_vacancy_skips_a_runner_up_over_the_affiliation_limit(world: World) -> None:
@@ -252,7 +252,7 @@ async def test_vacancy_offer_ends_if_the_holder_returns(world: World, steering_g
     await gus.send("/member leave")
     await gus.send("/undo confirmed:yes")
     await read_refusal(fay, "/election nominate P-3")
-    assert "Their role or term can only be changed by a vote" in await read_refusal(ana, "/member role @gus member")
+    assert "their role or term can only be changed by a vote" in await read_refusal(ana, "/member role @gus member")
 
 
 async def test_count_of_25_candidates_fits_every_platform(world: World, steering_group: list[Actor]) -> None:
