@@ -270,7 +270,9 @@ _CHARACTER_VARIANTS: Final = str.maketrans(
 """Also removes the marks that turn a digit into a keycap, so that 1️⃣ becomes 1."""
 _PUNCTUATION: Final = " @\"'*_~`“”„«»()[]{}<>.,;:!=—"
 _OPTION_KEY: Final = re.compile(r"#[0-9]{1,4}")
-_ABSTENTION: Final = re.compile(r"(?:i |we )?abstain(?:s|ed|ing)?|abstentions")
+_ABSTENTION: Final = re.compile(
+    r"(?:(?:i |we )?abstain(?:s|ed|ing)?|abstentions?)(?: from voting| ?[(/] ?(?:blank|no opinion|no preference))?"
+)
 _AND: Final = r"\s(?:{and}|&)\s"
 _DIGITS: Final = r"[0-9]{1,4}"
 _STEP: Final = re.compile(r"(?:#|step[- ])?[0-9]{1,4}")
@@ -292,7 +294,7 @@ def list_custom_options(options: tuple[str, ...]) -> tuple[str, ...]:
 
 def is_yes_no_options(options: tuple[str, ...]) -> bool:
     """Return whether the options are just yes and no, with or without abstain."""
-    labels = {normalize_label(option) for option in options}
+    labels = {normalize_label(option) for option in options if not means_abstention(option)}
     choices = {choice for label in labels for choice, keywords in _YES_NO_KEYWORDS.items() if label in keywords}
     return {"yes", "no"} <= choices and all(
         any(label in keywords for keywords in _YES_NO_KEYWORDS.values()) for label in labels

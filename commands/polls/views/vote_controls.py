@@ -73,7 +73,7 @@ def render_vote_controls(poll: Poll) -> ButtonRow | Select:
     if poll.item_count:
         return ButtonRow(items.make_item_vote_buttons(poll))
     choices = list_choices(poll.rules, poll.options)
-    if poll.method.has_custom_options and not poll.is_proposal:
+    if poll.method.has_custom_options and not _offers_abstention(poll):
         choices = list_option_keys(poll.options)
     if poll.method in BALLOT_FORM_PROMPTS:
         abstain = _make_choice_button(poll, ABSTAIN) if ABSTAIN in choices else None
@@ -84,6 +84,12 @@ def render_vote_controls(poll: Poll) -> ButtonRow | Select:
     elif len(choices) > MAX_OPTION_BUTTONS:
         return _make_choice_select(poll, Text("Choose your position"), choices)
     return ButtonRow(_make_choice_button(poll, choice) for choice in choices)
+
+
+def _offers_abstention(poll: Poll) -> bool:
+    """Return whether a poll with its own options shows **Abstain**, which would mean nothing in a plain quick poll."""
+    rules = poll.rules
+    return poll.is_proposal or bool(rules.threshold or rules.stakeholder_threshold) or rules.has_any_quorum
 
 
 def _make_choice_button(poll: Poll, choice: str) -> Button:
@@ -122,8 +128,8 @@ def get_ballot_form_title(poll: Poll) -> LazyText:
 
 
 def make_abstain_button_beside(poll: Poll, menu: Select) -> Button | None:
-    """Build a proposal's **Abstain** button, if its options have left no room for that in the menu."""
-    is_left_out = poll.is_proposal and ABSTAIN in list_choices(poll.rules, poll.options)[len(menu.options) :]
+    """Build the **Abstain** button, if the options have left no room for that in the menu."""
+    is_left_out = _offers_abstention(poll) and ABSTAIN in list_choices(poll.rules, poll.options)[len(menu.options) :]
     return _make_choice_button(poll, ABSTAIN) if is_left_out else None
 
 
