@@ -172,6 +172,17 @@ async def test_poll_due_during_downtime_closes_after_the_lost_time_with_all_vote
     assert "Passed. Yes: 2. No: 0." in (await world.advance(hours=2)).get_poll_outcome()
 
 
+async def test_poll_that_a_chair_determines_gets_downtime_back(world: World) -> None:
+    ana, ben = world.get_actor("ana"), world.get_actor("ben")
+    await ana.send("/group create Tea zone:UTC rules:gnso-working-group")
+    await ben.send("/join government")
+    await ana.send('/consensus "Adopt?" closes:"in 7 days"')
+    world.simulation.clock.advance_to(world.now + timedelta(days=8))
+    await world.restart()
+    await world.advance(hours=2)
+    assert "Agree" in (await ben.send("/vote P-1 +1")).text
+
+
 async def test_scheduled_poll_is_posted_and_gets_its_roll_at_opening(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     response = await ana.send('/poll open "Adopt?" opens:"in 2 days"')

@@ -129,3 +129,18 @@ async def test_arguments_can_be_typed_after_a_picked_suggestion(ana: Member) -> 
 
 async def test_help_says_how_to_run_unlisted_commands(ana: Member) -> None:
     assert "does not list, use </convenor:" in (await ana.run_command("help", topic="poll")).text
+
+
+async def test_decisions_and_public_calls_need_no_row(simulation: Simulation, ana: Member, ben: Member) -> None:
+    await ana.run_command("poll open", question="Adopt the draft?", closes="in 1 hour")
+    for member in (ana, ben):
+        await member.run_command("vote", poll="P-1", choice="yes")
+    await simulation.advance(hours=2)
+    decisions = await ben.run_command("decision list")
+    assert "D-1" in (await ben.select_options("Adopt the draft?", on=decisions.data)).text
+    assert "Adopt the draft?" in (await ben.run_line("decision show D-1")).text
+    assert "call" in await search_commands(ana, "consensus")
+    await ana.run_line("group settings public:yes")
+    await simulation.advance(days=2)
+    form = await ana.select_options("Public comment", on=(await ana.run_command("new")).data)
+    assert "Open for comments" in str((await ana.submit_modal(form, question="Which districts?")).data)
