@@ -49,7 +49,7 @@ async def test_multipart_poll_with_a_rejected_item_is_not_reported_as_adopted(wo
     assert (await read_reply(ben, "/poll P-1 minutes")).endswith(minutes)
     shown = await read_reply(ben, "/decision show D-1")
     assert "2 of 3 items passed. Passed: items 1 and 3. Rejected: item 2." in shown
-    assert "D-1 Adopt the report. 2 of 3 items passed." in await read_reply(ben, "/decision list")
+    assert "D-1 Adopt the report. 2 of 3 items passed, by vote." in await read_reply(ben, "/decision list")
 
 
 async def test_canceled_item_is_not_a_decision_regardless_of_votes(world: World) -> None:
@@ -184,7 +184,7 @@ async def test_decision_is_superseded_only_while_its_successor_is_adopted(world:
     await dan.send('/decision challenge D-2 "Wrong"')
     changed = await ana.send('/decision respond D-2 "You are right" designation:divergence')
     assert "✓ Adopt the report\n3 of 3 items passed." in " ".join(changed.posts)
-    assert "D-1 Adopt the report. 3 of 3 items passed." in await read_reply(ben, "/decision list")
+    assert "D-1 Adopt the report. 3 of 3 items passed," in await read_reply(ben, "/decision list")
     assert "Superseded" not in await read_reply(ben, "/decision show D-1.2")
     assert "D-2 was not adopted, so it cannot supersede another decision." in await read_reply(
         ana, "/decision supersede D-1 by:D-2", expect="refusal"
