@@ -133,6 +133,7 @@ async def test_slack_record_becomes_a_decision(slack: SlackRig) -> None:
     ana, ben = await create_slack_group(slack)
     posted = await ana.run_command(f'agreed "Rent the hall" yesterday present:<@{ana.id}> <@{ben.id}>')
     await ana.submit_modal(await ana.click_for_modal("Record another", posted), {"decision": "Buy a piano"})
+    await slack.run_pending()
     form = await ben.click_for_modal("Dispute", slack.get_message("Dispute it if"))
     await ben.submit_modal(form, {"text": "We only asked the price."})
     await slack.advance(days=4)
@@ -163,7 +164,9 @@ async def create_discord_group(discord: Simulation) -> tuple[Member, Member]:
 
 async def test_discord_record_is_corrected_and_becomes_a_decision(discord: Simulation) -> None:
     ana, ben = await create_discord_group(discord)
-    await ana.submit_modal(await ana.run_line("agreed"), decision="Rent the hall", present=f"{ana.actor.id}|{ben.actor.id}")
+    await ana.submit_modal(
+        await ana.run_line("agreed"), decision="Rent the hall", present=f"{ana.actor.id}|{ben.actor.id}"
+    )
     details = await ana.click("Details", discord.get_message("2 of 2 present"))
     await ana.submit_modal(await ana.select_options("Edit record", on=details.data), question="Rent a room")
     await discord.advance(days=4)

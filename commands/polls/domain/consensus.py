@@ -13,6 +13,7 @@ from typing import Final
 from bot.domain.charters import PollPolicy
 from bot.domain.polls.methods import OBJECT, VotingMethod
 from bot.domain.polls.poll_rules import PollRules
+from bot.frozen import frozen
 from bot.parse.quorum import DEFAULT_QUORUM
 from storage.polls.polls import Poll
 from storage.polls.states import VoteVisibility
@@ -82,3 +83,32 @@ def is_silence_agreement(poll: Poll) -> bool:
 def can_pass_unless_objected(poll: Poll) -> bool:
     """Return whether silence carries a poll at its deadline, without a facilitator's determination."""
     return poll.is_binding and poll.rules.can_pass_in_silence and not poll.rules.is_determined_by_facilitator
+
+
+@frozen(kw_only=True)
+class ConsensusEvidence:
+    """How people voted in a closed poll, for the person who determines its outcome.
+
+    `in_favor_count` and `against_count` are None for a multipart poll, and if the result does not give them.
+    """
+
+    eligible_count: int
+    """The number of people who could vote."""
+    voted_count: int
+    silent_count: int
+    """The number who neither voted nor support an open objection."""
+    in_favor_count: int | None
+    against_count: int | None
+    """The number against, without those who gave up their objection."""
+    silence_is_consent: bool
+    has_too_few_votes: bool = False
+    """Whether too few voted for any result."""
+    open_objection_count: int = 0
+    unanswered_objection_count: int = 0
+    """The number of open objections without a response."""
+    unanswered_comment_count: int = 0
+    """The number of comments without a response, except those that anyone could have forged."""
+    overruled_objection_count: int = 0
+    """The number of objections that were overruled, which their authors have not given up."""
+    has_fallback_vote: bool = False
+    """Whether only a vote can overcome an objection."""

@@ -17,8 +17,8 @@ from bot.domain.audit_chain import AuditValue
 from bot.domain.charter_values import DEFAULT_APPEAL_STAGE, DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT, AppealStage
 from bot.frozen import frozen
 from bot.i18n import Text
+from commands.polls.domain.consensus import ConsensusEvidence
 from commands.polls.domain.consensus_levels import is_adopting_designation
-from commands.polls.selectors import determination
 
 DEFAULT_DESIGNATIONS: Final = ("consensus", "rough consensus", "strong support", "no consensus")
 """The designations that apply if the charter names none."""
@@ -58,7 +58,7 @@ class DesignationRuledOutMessages:
 
 
 def find_designation_exclusion_reason(
-    outcome: str, designations: Sequence[str], evidence: determination.ConsensusEvidence
+    outcome: str, designations: Sequence[str], evidence: ConsensusEvidence
 ) -> Text | None:
     """Return why the votes and objections contradict a designation, or None if they do not.
 

@@ -16,7 +16,7 @@ from commands.governance.decisions.domain.outcomes import (
     get_challenge_response_period,
     list_appeal_stages,
 )
-from commands.polls.selectors import determination
+from commands.polls.domain.consensus import ConsensusEvidence
 
 GNSO = (
     "full consensus",
@@ -39,9 +39,9 @@ def make_evidence(
     open_objections: int = 0,
     overruled: int = 0,
     unanswered: int = 0,
-) -> determination.ConsensusEvidence:
+) -> ConsensusEvidence:
     known = in_favor is not None and against is not None
-    return determination.ConsensusEvidence(
+    return ConsensusEvidence(
         in_favor_count=in_favor,
         against_count=against,
         eligible_count=seats,
@@ -54,7 +54,7 @@ def make_evidence(
     )
 
 
-def list_permitted_designations(designations: tuple[str, ...], evidence: determination.ConsensusEvidence) -> list[str]:
+def list_permitted_designations(designations: tuple[str, ...], evidence: ConsensusEvidence) -> list[str]:
     """Return the designations that are consistent with the evidence."""
     return [
         designation
@@ -96,7 +96,7 @@ def list_permitted_designations(designations: tuple[str, ...], evidence: determi
     ],
 )
 def test_evidence_limits_the_permitted_designations(
-    designations: tuple[str, ...], evidence: determination.ConsensusEvidence, expected: list[str]
+    designations: tuple[str, ...], evidence: ConsensusEvidence, expected: list[str]
 ) -> None:
     assert list_permitted_designations(designations, evidence) == list(expected)
 
