@@ -196,7 +196,8 @@ async def test_discord_blocked_consensus_poll_is_put_to_a_vote(discord: Simulati
     await discord.advance(days=8)
     assert "Meet on Tuesdays?" not in (await ben.run_command("decision list")).text
 
-    await ana.submit_modal(await ana.click("Put to a vote", discord.get_message("1 of 2 responded")))
+    preview = await ana.submit_modal(await ana.click("Put to a vote", discord.get_message("1 of 2 responded")))
+    await ana.click("Post poll", preview.data)
     card = discord.get_message("Passes with a majority")
     await ana.click("Yes", card)
     await ben.click("Abstain", card)
