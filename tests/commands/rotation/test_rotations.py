@@ -48,7 +48,7 @@ async def test_command_starts_a_rotation_immediately_and_undo_ends_it(world: Wor
 async def test_form_starts_a_rotation_as_it_is_and_offers_to_start_today(world: World) -> None:
     ana, *_ = await create_group(world)
     form = await ana.open_form("/rotation create")
-    started = await ana.submit_form(form, **{field.name: field.value for field in form.fields})  # type: ignore[arg-type]
+    started = await ana.submit_form(form, **{field.name: field.value for field in form.fields})
     assert not list_handovers(started)
     assert list_handovers(await ana.click("Start today"))
 

@@ -365,7 +365,7 @@ async def test_every_command_that_a_token_may_run_has_an_operation(site: Site) -
 
 async def test_each_change_returns_its_resource(site: Site, client: ApiClient) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
-    await ana.send("/rotation create role:scribe every:monday confirmed:yes")
+    await ana.send("/rotation create role:scribe every:monday pool:@ben,@ana")
     await ben.send('/poll open "Tea?" method:consent')
     turns = (await client.get("turns"))["items"]
     turn = next(turn["id"] for turn in turns if "ana" in str(turn["holders"]))
@@ -379,8 +379,8 @@ async def test_each_change_returns_its_resource(site: Site, client: ApiClient) -
         ("actions", {"text": "Buy tea"}, "actions/A-1"),
         ("actions/A-1/edit", {"text": "Buy milk"}, "actions/A-1"),
         ("mediations", {"text": "Tea or coffee", "who": [3]}, "actions/A-2"),
-        ("rotations/R-1/volunteer", {}, "rotations/R-1"),
         (f"turns/{turn}/decline", {}, f"turns/{turn}"),
+        ("rotations/R-1/volunteer", {}, "rotations/R-1"),
         ("members/me/away", {"until": "2026-12-20T00:00:00Z"}, "members/1"),
         ("members/me/back", {}, "members/me"),
         ("/me/settings", {"language": "fr", "zone": "Europe/Paris"}, "/me"),
