@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from functools import partial
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from bot.ports.store import EmailQuota
 from storage.account import delivery_log
+from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 from tests.support.chat.cards import read_turnout
 from tests.support.chat.notation import format_view
@@ -217,6 +219,23 @@ async def test_invitees_count_towards_the_quorum(site: Site) -> None:
         "Yes: 3. No: 0. The result is non-binding because the quorum of 11 was not met."
         in (await site.world.advance(days=7)).get_poll_outcome()
     )
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize(("binding", "quorum"), [("no", 8), ("yes", 3)])
+async def test_recall_counts_only_the_invitees_from_before_the_first_decision(
+    site: Site, binding: str, quorum: int
+) -> None:
+    ana = await create_web_group(site, is_public=False)
+    ben = site.world.get_actor("ben")
+    await ana.send("/member add @ben @cleo @dan @eve @finn")
+    await ana.send(f'/poll "Adopt?" binding:{binding} closes:"in 7 days"')
+    for voter in (ana, ben):
+        await voter.send("/vote P-1 yes")
+    await site.world.advance(days=8)
+    await send_invitations(site, ana, " | ".join(f"p{number}@many.example" for number in range(10)))
+    await ben.send("/member recall @ana")
+    assert await site.world.read_db(lambda tx: tx.get_one(Poll, 2).rules.decision_quorum) == quorum
 
 
 async def test_stakeholder_group_with_only_invitees_still_counts(site: Site) -> None:
