@@ -57,3 +57,19 @@ async def test_recusal_does_not_avoid_the_approval_of_a_first_choice(world: Worl
     for line in (RECUSE, "/join private sector", WITHDRAW):
         await world.get_actor("eve").send(line)
     assert (await read_memberships(world))["eve"].has_requested_move
+
+
+@pytest.mark.parametrize(("options", "target"), [("", "P-1"), ('items:"Tea | Cups"', "P-1.2")])
+async def test_first_choice_during_a_recusal_counts_afterwards(world: World, options: str, target: str) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/member add @eve")
+    await ana.send(f'/poll "Adopt?" {options}')
+    for line in (
+        f"/poll recuse {target} confirmed:yes",
+        "/join technical community",
+        f"/poll recuse {target} withdraw:yes",
+    ):
+        await world.get_actor("eve").send(line)
+    await world.get_actor("eve").send(f"/vote {target} no")
+    assert "Technical community: 1 of 1" in await read_reply(ana, f"/poll show {target}")
+    await assert_verified(world)
