@@ -25,6 +25,8 @@ async def test_channel_is_told_once_of_each_change(world: World) -> None:
         ('/member remove Zoe "Rude."', "ana has removed Zoe from the group."),
         ("/privacy anonymise Yul confirmed:yes", "ana has removed a member from the group and erased their data."),
         ("/member role @dan observer", "ana has changed dan’s role to observer."),
+        ("/undo confirmed:yes", "ana has changed dan’s role to member."),
+        ("/member role @dan observer", "ana has changed dan’s role to observer."),
     ):
         assert (await ana.send(line)).get_post() == post
     assert not (await ana.send('/member remove @dan "Rude."')).posts
