@@ -19,6 +19,7 @@ from bot.i18n.input_words import extend_input_languages, get_folded_translations
 from bot.ids import MembershipId, PersonId
 from bot.ports.web import WebServices
 from bot.rendering.disclosure_labels import format_answer
+from bot.rendering.phrases import join_sentences
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
@@ -347,9 +348,9 @@ def get_removed_member(ctx: Context, text: str, *, is_key: bool) -> Member:
     if is_key:
         raise CommandError(UNDO_PERIOD_PASSED)
     raise not_found_error(
-        Text(
-            "No one called {name} has been removed in the last hour, so there is no removal to undo.",
-            name=text,
+        join_sentences(
+            Text("No one called {name} has been removed in the last hour, so there is no removal to undo.", name=text),
+            Text("To bring back a former member, use {add}", add=Code("/member add")),
         )
     )
 

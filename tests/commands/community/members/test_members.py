@@ -309,3 +309,21 @@ async def test_bot_cannot_be_added(world: World) -> None:
     bots = frozenset(request.platform_info.mentions.values())
     rejected = await world.dispatch(replace(request, platform_info=replace(request.platform_info, mentioned_bots=bots)))
     assert "robot is a bot and cannot be a member." in format_response(rejected)
+
+
+@pytest.mark.small
+async def test_adding_a_member_again_corrects_their_affiliation_but_not_their_role(world: World) -> None:
+    ana, *_ = await create_group(world)
+    assert (await ana.send("/member add @ben affiliation:ACME")).text == "Updated: ben"
+    assert "ACME" in (await ana.send("/member show @ben")).text
+    await ana.send("/member role @dan observer")
+    for arguments in ("@dan", "@ben civil society"):
+        await ana.send(f"/member add {arguments} affiliation:Other", expect="refusal")
+
+
+@pytest.mark.small
+async def test_late_reinstatement_says_how_to_bring_a_member_back(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/member remove @ben "Has left."')
+    await world.advance(hours=2)
+    assert "/member add" in (await ana.send("/member reinstate ben", expect="refusal")).text
