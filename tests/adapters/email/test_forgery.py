@@ -241,7 +241,7 @@ async def test_used_link_cannot_object_and_offers_a_new_one(site: Site, *, has_o
     site.mail_server.take_emails()
     log = (await ana.send("/audit show")).text
 
-    text = "Mondays are bad for the islands."
+    text = "Too dear."
     action, ballot = (await phone.get(link)).get_submission("Agree", **{"f-reason": text})
     vote = await phone.post(
         action, {name: value.replace("agree", "object") for name, value in ballot.items()}, expect="refusal"
@@ -253,8 +253,11 @@ async def test_used_link_cannot_object_and_offers_a_new_one(site: Site, *, has_o
         assert f'name="text" value="{text}"' in page.text
     assert (await ana.send("/audit show")).text == log
 
+    offer = await phone.click("Email me a link", offer, expect="refusal", mail="kaja")
+    offer = await phone.click("Email me a link", offer, mail="kaja@mistyped.example")
     await phone.click("Email me a link", offer, mail=KAJA)
     (email,) = site.mail_server.take_emails()
+    assert "." not in get_email_link(email).rpartition("/")[2], "a signed token would contain her text"
     form = await phone.get(get_email_link(email))
     assert f"{text}</textarea>" in form.text
     assert re.search(r'value="member"[^>]* (checked|selected)', form.text), "she stays anonymous"
