@@ -1,10 +1,11 @@
-"""An upgrade from 0.1.0, which stored hashes of the wording, repeats no notification and loses none."""
+"""An upgrade repeats no notification and loses none, although 0.1.0 stored only hashes of the wording."""
 
 from __future__ import annotations
 
 import pytest
 import sqlalchemy as sa
 
+from bot.framework.payloads import encode_payload
 from storage.account.notifications import UNKNOWN_VERSION
 from storage.db.database import Database
 from storage.services.migrate import migrate_database
@@ -67,3 +68,31 @@ def test_meeting_is_announced_unless_it_was_near(empty_database_url: str, *, was
 
     announced = [row["title"] for row in read_rows(database)["meeting"] if row["announced_at"]]
     assert announced == ([] if was_near else ["Weekly tea"])
+
+
+def test_cover_requests_and_invitations_of_0_2_0_follow_the_new_rules(empty_database_url: str) -> None:
+    database = Database(empty_database_url)
+    now = load_dump(database, "0.2.0")
+    asked_at = "2026-12-01 09:00:00+00:00"
+    copy_email = sa.text(
+        "INSERT INTO sent_email"
+        " (message_id, account, poll_keys, unsubscribe_command, subject, quoted_poll_hash, sent_at, expires_at)"
+        " SELECT 'later', account, poll_keys, unsubscribe_command, subject, quoted_poll_hash, expires_at, expires_at"
+        " FROM sent_email"
+    )
+    with database.begin_schema_change() as connection:
+        connection.execute(
+            sa.text("UPDATE notified_item SET version = CASE person_id WHEN 1 THEN :moved ELSE :unmoved END"),
+            {"moved": f"cover assigned {now} {asked_at}", "unmoved": f"cover assigned None {asked_at}"},
+        )
+        connection.execute(
+            sa.text("UPDATE sent_email SET unsubscribe_command = :decline, quoted_poll_hash = 'abc'"),
+            {"decline": encode_payload("member decline", [("group", "1")])},
+        )
+        connection.execute(copy_email)
+
+    migrate_database(database, now)
+
+    rows = read_rows(database)
+    assert {row["version"] for row in rows["notified_item"]} == {f"cover assigned None {asked_at}"}
+    assert [row["message_id"] for row in rows["sent_email"] if row["quoted_poll_hash"]] == ["later"]
