@@ -146,3 +146,17 @@ async def test_undo_restores_the_end_of_a_running_turn(world: World) -> None:
     await people["zed"].send('/rotation edit R-1 every:"every month on the 5th"')
     await people["zed"].click("Undo")
     assert (await people["zed"].send("/rotation show")).text == before
+
+
+@pytest.mark.small
+@pytest.mark.parametrize(("days", "holders"), [(0, ["ben", "cleo", "dan"]), (1, ["cleo", "ben", "dan"])])
+async def test_start_today_keeps_a_chosen_order_unless_an_offer_was_sent(
+    world: World, days: int, holders: list[str]
+) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/rotation create "scribe" "every monday" pool:"@ben, @cleo, @dan"')
+    await world.advance(days=days)
+    await ana.click("Start today")
+    assert (await list_turn_holders(world))[:3] == holders
+    await ana.click("Undo")
+    assert "Mon 7 Dec · ben" in (await ana.send("/rotation show")).text
