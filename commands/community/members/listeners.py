@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from bot.framework.events import FirstCommandUsed, MemberLeft, PollEndReason
 from bot.i18n import LazyText
+from bot.rendering.phrases import format_participation_policy
 from commands.common.context import Context
 from commands.community.members import selectors
 from commands.community.members.commands import DeclineInvitation
 from commands.community.members.services import invitations, recall
 from commands.community.members.views import joining as joining_views
 from commands.polls.domain.events import BindingPollEnded
-from storage.account import delivery_log
+from storage.account import delivery_log, notifications
 from storage.members import alternates, memberships
 from storage.polls import office_votes
 
@@ -18,7 +19,8 @@ from storage.polls import office_votes
 def greet_added_member(ctx: Context, event: FirstCommandUsed) -> LazyText | None:
     """Greet a member whom somebody else added when they use their first command, and accept their invitation.
 
-    The result is None for a non-member, and if the command declines the invitation.
+    The result is None for a non-member, and if the command declines the invitation. Whoever has been sent the
+    welcome reads only the participation policy, if there is one.
     """
     tx = ctx.tx
     group = ctx.group
@@ -27,6 +29,11 @@ def greet_added_member(ctx: Context, event: FirstCommandUsed) -> LazyText | None
         return None
     invitations.accept_invitation(ctx, member.participant_number)
     memberships.get_membership_row(tx, member.id).added_by_number = None
+    key = joining_views.make_welcome_key(group.id)
+    if any(
+        item.entity_key == key and item.is_delivered for item in notifications.list_notified_items(tx, ctx.person_id)
+    ):
+        return format_participation_policy(group.participation_policy) if group.participation_policy else None
     inviter = memberships.find_inviter(tx, group.id, member)
     return joining_views.format_greeting(
         group, inviter, selectors.format_newcomer_guide_hint(tx, group.id, member.participant_number)

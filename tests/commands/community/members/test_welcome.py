@@ -35,3 +35,12 @@ async def test_silent_member_is_told_of_nothing_twice(world: World) -> None:
         assert task in message
         assert "Welcome to" not in message
         assert "Book the room" not in message
+
+
+@pytest.mark.parametrize("days", [0, 1])
+async def test_first_command_greets_only_those_who_have_had_no_welcome(world: World, days: int) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/member add @zoe government")
+    await world.advance(days=days)
+    reply = await world.get_actor("zoe").send('/action add "Book the room"')
+    assert ("Welcome" in reply.text) is (days == 0)
