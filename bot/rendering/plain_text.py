@@ -110,12 +110,14 @@ def render_plain_text(
     Buttons and select options are numbered from `first_number`, in the order of `list_numbered_buttons`. Pass
     `buttons=False` to omit them where they cannot be clicked.
 
-    The short ids in footnotes are placed at the very beginning. Link buttons are omitted.
+    The first short id in a footnote is placed at the very beginning. Further ones precede their own headings.
+    Link buttons are omitted.
     """
     formatter = _make_formatter(locale, markup)
     lines: list[str] = []
-    chat_blocks = to_chat_blocks(blocks)
-    for block in chat_blocks:
+    id_position = 0
+    has_id = False
+    for block in to_chat_blocks(blocks):
         if isinstance(block, ButtonRow | Select):
             block_buttons = list_numbered_buttons((block,)) if buttons else ()
             if not block_buttons:
@@ -127,10 +129,13 @@ def render_plain_text(
             continue
         if isinstance(block, Heading) and lines and lines[-1]:
             lines.append("")
+        if isinstance(block, Heading) and has_id:
+            id_position = len(lines)
         lines.append(_render_block(block, formatter))
-    # The short id comes first because users need to type it.
-    ids = (block.short_id for block in chat_blocks if isinstance(block, Footnote) and block.short_id)
-    return "  ".join((*ids, "\n".join(lines))).replace(NO_BREAK_SPACE_PLACEHOLDER, " ")
+        if isinstance(block, Footnote) and block.short_id:  # It comes first because users need to type it.
+            lines[id_position] = f"{block.short_id}  {lines[id_position]}"
+            has_id = True
+    return "\n".join(lines).replace(NO_BREAK_SPACE_PLACEHOLDER, " ")
 
 
 def render_push_notification_text(content: MessageContent, markup: Markup) -> str:

@@ -390,3 +390,10 @@ async def test_group_without_stakeholder_groups_rotates_among_its_members(world:
     explanation = (await ana.send("/rotation show R-1 section:order")).text
     assert "the one who has waited longest goes next" in explanation
     assert "()" not in explanation
+
+
+async def test_each_of_several_rotations_is_shown_with_its_own_id(world: World) -> None:
+    ana, *_ = await create_group(world)
+    for role in ("scribe", "timer"):
+        await ana.send(f'/rotation create "{role}" "every monday"')
+    assert {"R-1  Scribe", "R-2  Timer"} <= set((await ana.send("/rotation show")).text.splitlines())
