@@ -127,6 +127,15 @@ def find_weekday(phrase: str) -> int | None:
     return None
 
 
+def find_days_ago(phrase: str) -> int | None:
+    """Return the number of days in a phrase such as "3 days ago" or "two weeks ago"."""
+    span, _, last_word = phrase.casefold().rpartition(" ")
+    for terms in to_grammar_terms_per_language(span) if last_word == "ago" else ():
+        if match := re.fullmatch(r"(\d{1,3}) (day|week)", terms):
+            return int(match[1]) * (7 if match[2] == "week" else 1)
+    return None
+
+
 def is_time_only(phrase: str) -> bool:
     """Return whether a phrase is a time without a day: "15:00" or "the afternoon", but not "2h"."""
     if any(re.fullmatch(_FEW_HOURS, terms) for terms in to_grammar_terms_per_language(phrase)):

@@ -17,7 +17,7 @@ from bot.dates import (
     InvalidDateError,
     parse_datetime,
 )
-from bot.dates.predicates import find_weekday, split_date_alternatives
+from bot.dates.predicates import find_days_ago, find_weekday, split_date_alternatives
 from bot.dates.timezones import get_timezone, to_local_date
 from bot.errors import (
     format_nonexistent_date_error,
@@ -141,16 +141,23 @@ def parse_past_day(text: str, locale: UserLocale, now: datetime) -> datetime:
     def parse(days_ago: int) -> datetime:
         return parse_datetime_argument(text, locale, now - timedelta(days=days_ago), DayBoundary.FIRST_DAY)
 
-    if (weekday := find_weekday(text)) is not None:
-        today = to_local_date(now, locale.timezone)
+    today = to_local_date(now, locale.timezone)
+    if (days := find_days_ago(text)) is not None:
+        text = str(today - timedelta(days=days))
+    elif (weekday := find_weekday(text)) is not None:
         text = str(today - timedelta(days=(today.weekday() - weekday) % 7))
     # A calendar date is the same whether it is read six or seven months ago. "Yesterday" is not.
     with suppress(ArgumentConversionError):
         if (earlier := parse(183)) == parse(215) and earlier <= now and any(map(str.isdecimal, text)):
             return earlier
     when = parse(0)
-    if to_local_date(when, locale.timezone) > to_local_date(now, locale.timezone):
-        raise ArgumentConversionError(Text("“{input}” is in the future. Enter today or an earlier day.", input=text))
+    if to_local_date(when, locale.timezone) > today:
+        raise ArgumentConversionError(
+            Text(
+                "“{input}” is in the future. Enter today or an earlier day. A date over six months ago needs its year.",
+                input=text,
+            )
+        )
     return when
 
 

@@ -13,6 +13,7 @@ from bot.contracts.arguments import LIST_SEPARATORS
 from bot.dates.durations import is_duration
 from bot.dates.predicates import (
     START_DATE_PREPOSITIONS,
+    find_days_ago,
     find_weekday,
     is_choice_of_two_recurrences,
     is_date,
@@ -150,7 +151,7 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
         return False  # In `meet 30 min tomorrow 11:00` it is the duration.
     return bool(
         is_date(phrase)
-        or (kind.is_past and find_weekday(phrase) is not None)
+        or (kind.is_past and (find_weekday(phrase) is not None or find_days_ago(phrase) is not None))
         or (kind.rescheduled_attribute and is_reschedule_phrase(phrase))
         or (kind.multiple and split_time_list(phrase))
         or ((kind.duration or kind.allow_recurrence) and is_recurrence(phrase))

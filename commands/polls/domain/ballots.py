@@ -15,6 +15,7 @@ from bot.contracts.arguments import join_list, split_list
 from bot.domain.polls.choices import Ranking, Selection, list_option_keys, parse_option_key, split_choice
 from bot.domain.polls.methods import (
     ABSTAIN,
+    AGREE,
     AGREEMENT_GRADIENT_STEPS,
     CAN_LIVE_WITH,
     FIST_TO_FIVE_STEPS,
@@ -132,8 +133,8 @@ def _parse_fixed_choice(method: VotingMethod, text: str, labels: Sequence[str]) 
             text, choice
         ):
             return choice
-    is_agreement = normalize_without_emoji_or_punctuation(text) == "+1" or matches_fixed_choice(text, YES)
-    if is_agreement and OBJECT in choices:
+    is_plus_one = normalize_without_emoji_or_punctuation(text) == "+1"
+    if OBJECT in choices and (is_plus_one or matches_fixed_choice(text, YES) or matches_fixed_choice(text, AGREE)):
         return method.traits.choices_in_favor[0]
     raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, choices)
 
