@@ -109,8 +109,10 @@ def _is_listed(command: type[Command]) -> bool:
 
 def _describe_command(command: type[Command]) -> Iterator[str]:
     audience = AUDIENCE_OVERRIDES.get(command.path, PERMISSION_LABELS[command.permission])
-    yield f"\n### /{command.path}\n\n{command.description.source}. **Who can use it:** {audience}."
-    if command.get_slash_name() not in ("", command.path):
+    yield f"\n### /{command.get_usage_name()}\n\n{command.description.source}. **Who can use it:** {audience}."
+    if command.get_usage_name() != command.path:
+        yield f"Its other name is `/{command.path}`."
+    elif command.get_slash_name() not in ("", command.path):
         yield f"Its short form is `/{command.get_slash_name()}`."
     params = [param for param in get_signature(command).declared_params if not param.type.hidden]
     if params:
