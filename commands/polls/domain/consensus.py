@@ -85,6 +85,12 @@ def can_pass_unless_objected(poll: Poll) -> bool:
     return poll.is_binding and poll.rules.can_pass_in_silence and not poll.rules.is_determined_by_facilitator
 
 
+def is_advisory(poll: Poll) -> bool:
+    """Return whether a hum or rough consensus poll is outside the group's rules, and so has none of their quorums."""
+    is_judged = poll.method in (VotingMethod.HUM, VotingMethod.ROUGH_CONSENSUS)
+    return is_judged and not (poll.is_binding or poll.rules.is_determined_by_facilitator)
+
+
 @frozen(kw_only=True)
 class ConsensusEvidence:
     """How people voted in a closed poll, for the person who determines its outcome.
@@ -96,7 +102,7 @@ class ConsensusEvidence:
     """The number of people who could vote."""
     voted_count: int
     silent_count: int
-    """The number who neither voted nor support an open objection."""
+    """The number who were notified, and neither voted nor support an open objection."""
     in_favor_count: int | None
     against_count: int | None
     """The number against, without those who gave up their objection."""
@@ -112,3 +118,5 @@ class ConsensusEvidence:
     """The number of objections that were overruled, which their authors have not given up."""
     has_fallback_vote: bool = False
     """Whether only a vote can overcome an objection."""
+    is_advisory: bool = False
+    """Whether the group's rules let no outcome of the poll adopt its proposal."""

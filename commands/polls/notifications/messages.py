@@ -160,7 +160,9 @@ def render_call_to_vote(context: MessageContext[UnitOfWork]) -> MessageContent |
         return None
     request = get_call_to_vote(tx, poll, None)
     item = (
-        records.make_inbox_item(poll, get_record_details(tx, poll), None) if poll.is_record else make_vote_item(request)
+        records.make_inbox_item(request, get_record_details(tx, poll), None)
+        if poll.is_record
+        else make_vote_item(request)
     )
     card_ref = outbox.find_posted_card(tx, POLL_CARD_KIND, poll.key, context.address)
     title = to_text(Link(poll.question, card_ref)) if card_ref else item.title

@@ -64,7 +64,7 @@ def get_call_to_vote(
     entered_by = voter.entered_by_number if voter and voter.has_voted and not ignores_vote else None
     if ignores_vote or (poll.rules.is_secret and not entered_by):
         voter = None
-    has_news = voter is None or voter.changed_seq or poll.last_call
+    has_news = voter is None or voter.changed_seq or poll.last_call or poll.corrected_at
     poll_ids = batch_ids or (poll.id,)
     list_changes = partial(poll_changes.list_changes_by_poll, tx, poll_ids)
     return CallToVote(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from bot.contracts.interactions import Form
 from bot.domain.polls.poll_rules import PollRules
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
@@ -250,3 +251,92 @@ async def test_poll_of_an_earlier_release_keeps_its_quorum_after_an_edit(world: 
     await ana.send(EDIT)
 
     assert "No responses." in await read_result(ana)
+
+
+async def test_absences_do_not_lower_the_half_that_must_be_reached(world: World) -> None:
+    ana, *_ = await create_five(world)
+    for name in ("cleo", "dan", "eve"):
+        await ana.send(f"/away until:2026-12-20 who:@{name}")
+    await ana.send(OPEN)
+
+    assert "No decision. Only 2 of 5" in await read_result(ana)
+
+
+@pytest.mark.parametrize("ending", ["/objection withdraw O-1", "/objection resolve O-1", "/vote P-1 agree"])
+async def test_supporters_get_time_to_object_if_an_objection_ends_late(world: World, ending: str) -> None:
+    ana, ben, cleo, *_ = await create_five(world)
+    await ana.send(OPEN)
+    await ben.send('/object P-1 "Too often"')
+    await cleo.send("/objection support O-1 confirmed:yes")
+    await world.advance(days=6, hours=23)
+
+    await ben.send(ending)
+
+    await world.advance(days=1)
+    await cleo.send('/object P-1 "Still too often"')
+    assert "No consensus. cleo objected." in await read_result(ana)
+
+
+@pytest.mark.parametrize(
+    ("charter", "line", "field"),
+    [
+        ("", '/consensus "Staffing?" text:"Hire the clerk"', "text"),
+        ("balanced confirmed:yes", '/agreed "Hire the clerk" present:all', "question"),
+    ],
+)
+async def test_silent_members_are_told_each_corrected_word(world: World, charter: str, line: str, field: str) -> None:
+    ana, *others = await create_five(world, charter)
+    await ana.send(line)
+    await world.advance(days=1, hours=1)
+
+    await ana.send(f'/poll edit P-1 {field}:"Fire the clerk" spelling:yes')
+
+    posts = (await world.advance(days=1)).posts
+    assert sum("“Hire” changed to “Fire”" in " ".join(post.split()) for post in posts) >= len(others)
+
+
+async def test_edit_that_makes_silence_count_needs_a_new_notice(world: World) -> None:
+    ana, ben, *_ = await create_five(world)
+    await world.advance(days=3)
+    await ana.send(f'{OPEN} "in 119 hours"')  # From Friday, this is just short of three working days.
+    await ana.click("Agree")
+    await world.advance(days=2)
+    await ana.send(EDIT)
+
+    assert "Every voter will be notified again" in await read(ben, '/poll edit P-1 text:"Or all week." confirmed:yes')
+
+
+@pytest.mark.parametrize(("charter", "settings"), [("balanced confirmed:yes", ""), ("", "binding:no")])
+async def test_rough_consensus_is_no_way_around_the_quorum(world: World, charter: str, settings: str) -> None:
+    ana, ben, *_ = await create_five(world, charter)
+    assert "non-binding" in await read(ana, f'/poll "Meet?" method:rough-consensus closes:"in 1 hour" {settings}')
+    await ana.send("/vote P-1 agree")
+    await world.advance(hours=2)
+
+    refusal = await ben.send('/decision determine P-1 "rough consensus" "Unopposed"', expect="refusal")
+
+    assert "non-binding" in refusal.text
+    assert "Put to a vote" in refusal.text
+
+
+async def test_chair_cannot_count_the_silence_of_unreached_members(world: World) -> None:
+    ana, ben, *others = await create_five(world, "gnso-working-group")
+    for member in others:
+        await member.send(MUTE)
+    await ana.send(OPEN)
+    await ben.send('/object P-1 "Too often"')
+    await world.advance(days=15)
+
+    assert "do not outnumber" in (await ana.send('/outcome P-1 consensus "Most agree"', expect="refusal")).text
+
+
+async def test_member_who_may_not_propose_is_offered_a_quick_poll(world: World) -> None:
+    ana, _, cleo, *_ = await create_five(world, "balanced confirmed:yes")
+    assert "Usage: /consensus" in (await ana.send(f"{OPEN} colour:red", expect="refusal")).text
+    await cleo.send(OPEN, expect="refusal")
+
+    await cleo.click("Post as quick poll", expect="prompt")
+    assert isinstance(world.last_response, Form)
+    await cleo.submit_form(world.last_response, question="Meet monthly?")
+
+    assert "Meet monthly?" in await read(cleo)

@@ -8,6 +8,7 @@ import sqlalchemy as sa
 from bot.contracts.interactions import Form
 from bot.rendering.audit_report import format_problems
 from commands.polls.selectors.outcome import get_outcome
+from commands.polls.services.opening.quotas import MEMBER_LIMIT_WITH_RECORDS
 from storage.polls import agreements, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -79,6 +80,8 @@ async def test_days_are_read_backwards(world: World) -> None:
         "last friday": "11-27",
         "Mon 12 Oct": "10-12",
         "3 november": "11-03",
+        "3 days ago": "11-28",
+        'date:"two weeks ago"': "11-17",
     }
     for number, (typed, day) in enumerate(days.items(), 1):
         await ana.send(f'/agreed "Item {number}" {typed}')
@@ -138,7 +141,7 @@ async def test_nobody_can_decide_over_a_dispute(world: World, rules: str) -> Non
     ana, ben, cleo, _ = await set_up_group(world, rules)
     await ana.send("/member role @ben facilitator")
     await ben.send(f"{HALL} present:all")
-    await cleo.send('/object P-1 "We agreed only to ask for a price"')
+    await cleo.send('/dispute P-1 "We agreed only to ask for a price"')
     await ben.send('/objection respond O-1 "I think not" unchanged')
     await ana.send('/objection overrule O-1 "We did"', expect="refusal")
     await world.advance(days=15)
@@ -179,6 +182,23 @@ async def test_new_member_makes_no_quorum_and_needs_a_facilitator(world: World) 
     posts = (await world.advance(days=6)).posts
     assert sum("Confirm a record" in post for post in posts) >= 2, "Ana is asked and reminded"
     assert (await is_adopted(world, 2), await is_adopted(world, 3)) == (None, None)
+
+
+async def test_note_taker_can_write_up_a_whole_meeting(world: World) -> None:
+    _, ben, *_ = await set_up_group(world)
+    world.app.engine.registry.enforces_quotas = True
+    for number in range(MEMBER_LIMIT_WITH_RECORDS):
+        await ben.send(f'/agreed "Resolution {number}" present:all')
+    await ben.send(f"{HALL} present:all", expect="refusal")
+
+
+async def test_final_record_names_whoever_changed_it(world: World) -> None:
+    ana, ben, *_ = await set_up_group(world)
+    await ben.send(f"{HALL} present:all")
+    await ana.send('/poll edit P-1 "Buy the hall"')
+    await world.advance(days=3)
+    assert await is_adopted(world)
+    assert "ana changed it on Tue 1 Dec" in (await ben.send("/poll show P-1")).text
 
 
 async def test_only_those_who_may_propose_may_record(world: World) -> None:

@@ -126,7 +126,7 @@ ana: /poll P-7
 ana: /poll P-8
 ana: /poll P-10
 eva: /inbox
-eva: /outcome P-14 "consensus approximatif" "Une seule réserve"
+eva: /outcome P-14 "pas de consensus" "Une seule réserve"
 dia: /outcome P-14 challenge "Le prix est trop haut"
 eva: /decision respond D-1 "Le budget suffit"
 dia: /inbox

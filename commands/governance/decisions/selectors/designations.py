@@ -157,7 +157,7 @@ def _parse_designation(ctx: Context, poll: Poll, raw: str) -> str:
         text = Text("The outcome cannot be recorded as “{outcome}”. {reason}", outcome=outcome, reason=reason)
         if reason is DesignationRuledOutMessages.UNANSWERED_COMMENT:
             raise CommandError(text, buttons=make_respond_buttons(ctx.tx, poll.group_id, poll.id))
-        if reason is DesignationRuledOutMessages.NEEDS_VOTE:
+        if reason in (DesignationRuledOutMessages.NEEDS_VOTE, DesignationRuledOutMessages.ADVISORY):
             raise CommandError(text, buttons=list_vote_buttons(poll))
         raise invalid_argument_error("designation", text)
     return chosen

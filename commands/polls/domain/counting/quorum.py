@@ -112,9 +112,10 @@ def calculate_effective_quorum(quorum: int, eligible_voters: int, exclusions: Qu
 def count_silence_quorum(rules: PollRules, roll: RollSize | ResultRow) -> int:
     """Return how many voters must agree, or be notified and silent, for a poll with a silence quorum to pass.
 
-    New members raise it, because their silence counts too. The proposer is never enough, if there is anybody else.
+    New members raise it, because their silence counts too. Absences do not lower it, because a coordinator can enter
+    them. The proposer is never enough, if there is anybody else.
     """
-    half = count_votes_needed_for_quorum(Fraction(1, 2), roll.available_count)
+    half = count_votes_needed_for_quorum(Fraction(1, 2), roll.eligible_count)
     return max(rules.silence_quorum, half, min(2, roll.eligible_count))
 
 
