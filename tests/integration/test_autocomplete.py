@@ -9,6 +9,7 @@ from commands import FEATURES
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import GNSO, create_closed_poll, determine_outcome
 from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.rotations import start_rotation
 
 ENTITY_KINDS_WITH_LIFECYCLE = ("poll", "objection", "decision", "action", "rotation", "turn", "reminder")
@@ -48,6 +49,7 @@ async def test_only_applicable_polls_are_suggested(world: World) -> None:
         await ana.send(f'/poll open "{question}"{opens}{closes}')
     await ana.send('/poll cancel P-2 "Wrong"')
     await world.advance(days=8)
+    await activate_group(world)
     eve = world.get_actor("eve")
     await eve.send("/member join civil society")
     await dan.send("/poll vote P-3 yes")
@@ -60,7 +62,7 @@ async def test_only_applicable_polls_are_suggested(world: World) -> None:
     assert await get_suggestions(ana, "poll close") == "", "not before all have voted"
     assert await get_suggestions(ana, "poll tiebreak") == ""
     assert await get_suggestions(ana, "decision determine", "poll") == "", "the result says all"
-    assert await get_suggestions(ana, "action add", "poll") == "P-1"
+    assert await get_suggestions(ana, "action add", "poll") == "P-3 P-1"
     assert await get_suggestions(ana, "disclose", "poll") == "P-3 P-1 P-4"
     assert await get_suggestions(ana, "poll show") == "P-3 P-2 P-1 P-4", "everything can be looked at"
 
@@ -68,7 +70,7 @@ async def test_only_applicable_polls_are_suggested(world: World) -> None:
         await actor.send("/poll vote P-3 yes")
     assert await get_suggestions(ana, "poll close") == "P-3"
     await ana.send('/poll extend P-3 until:"in 20 days" reason:Holidays')
-    assert await get_suggestions(ana, "poll extend") == "", "once is all"
+    assert await get_suggestions(ana, "poll extend") == "P-3", "a deadline can be changed again"
 
     # The typed id is preselected in the menu, regardless of case.
     form = await ana.open_form("/poll reassign p-3")

@@ -22,7 +22,8 @@ from tests.support.web.site import Site, WebClient, fetch_page_as
 pytestmark = pytest.mark.small
 
 MODULE_WORDS = re.compile(
-    r"meeting|/meet\b|agenda|election|nominat|liaison|subgroup|glossary|library|webhook|sign-on"
+    r"(?<!Record what a )meeting"  # Recording a decision needs no module.
+    r"|/meet\b|agenda|election|nominat|liaison|subgroup|glossary|library|webhook|sign-on"
     r"|public comment|participation policy|minority view|supersede|review date|update status|mediat|appeal",
     re.IGNORECASE,
 )
