@@ -113,7 +113,7 @@ def _render_topic(ctx: Context, query: str, commands: Sequence[type[Command]]) -
     if topic_commands:
         noun = _get_noun(topic_commands[0])
         related = {
-            _get_noun(handler.command): None
+            handler.command.get_usage_name().partition(" ")[0]: None
             for feature in ctx.registry.features
             if feature.name == noun
             for handler in feature.commands

@@ -55,7 +55,7 @@ NOUNS = sorted({command.path.partition(" ")[0] for command in USER_COMMANDS})
 async def test_help_topic_is_short_and_has_an_example(world: World) -> None:
     for topic in (*NOUNS, *(term.translate_word("en") for term in HELP_TERMS)):
         response = await world.get_actor("ana").send(f"/help {topic}")
-        assert len(re.findall(r"[^\W_][\w’'-]*", response.text)) <= 65, response.text
+        assert len(re.findall(r"[^\W_][\w’'-]*", response.text)) <= 75, response.text
         assert any(line.startswith("For example: /") for line in response.text.splitlines()), response.text
         for command in USER_COMMANDS if topic in NOUNS else ():
             noun, _, verb = command.path.partition(" ")

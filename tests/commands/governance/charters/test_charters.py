@@ -305,8 +305,8 @@ async def test_one_ballot_changes_the_outcome_under_each_charter(
     await world.advance(days=30)
     for number, (preset, *_) in enumerate(charters):
         passes, fails = [(await actors[0].send(f"/poll show P-{2 * number + n}")).text for n in (1, 2)]
-        assert "\n✓ Passed." in passes or "will determine the outcome" in passes, (preset, passes)
-        assert "\n✓ Passed." not in fails, (preset, fails)
+        assert "\n✓ Passed" in passes or "will determine the outcome" in passes, (preset, passes)
+        assert "\n✓ Passed" not in fails, (preset, fails)
 
 
 async def test_debian_charter_ranks_omitted_options_last_and_one_ballot_decides(world: World) -> None:

@@ -159,7 +159,10 @@ async def test_outcome_stays_set_aside_until_it_is_determined_again(world: World
     assert appealed.get_poll_outcome().startswith("Rough consensus (under appeal). dan has appealed.")
     ruled = await ben.send('/appeal decide D-1 "set aside" "Section 3"')
     assert ruled.get_poll_outcome() == "Overturned on appeal. Previous outcome: Rough consensus."
-    assert ruled.get_post() == "✗ Adopt?\nOverturned on appeal. Previous outcome: Rough consensus."
+    assert (
+        ruled.get_post()
+        == "✗ Adopt?\nOverturned on appeal. Previous outcome: Rough consensus. All 4 stakeholder groups voted."
+    )
     assert (
         await read_reply(eve, "/decision accept D-1", expect="refusal") == "This outcome has been set aside on appeal."
     )
