@@ -32,6 +32,8 @@ _SAVED_TEXTS: Final = {
     "Objection posted anonymously: “{reason}”": Text(
         "Anonymous objection saved but not yet posted: “{reason}”", reason=""
     ),
+    "Dispute posted: “{reason}”": Text("Dispute saved but not yet posted: “{reason}”", reason=""),
+    "Dispute posted anonymously: “{reason}”": Text("Anonymous dispute saved but not yet posted: “{reason}”", reason=""),
     "Comment posted: “{reason}”": Text("Comment saved but not yet posted: “{reason}”", reason=""),
 }
 """Corrections for what is posted by editing a card. It is valid anyway, so the rest of the reply is kept."""

@@ -42,7 +42,7 @@ class DailyQuota:
 
 
 def require_remaining_quota(
-    ctx: CommandContext[T], quota: DailyQuota, *buttons: Button, used: int | None = None
+    ctx: CommandContext[T], quota: DailyQuota, *buttons: Button, used: int | None = None, exempt_count: int = 0
 ) -> None:
     """Check that the caller has not used up a daily quota.
 
@@ -54,6 +54,7 @@ def require_remaining_quota(
         quota: The limits.
         *buttons: Buttons to offer with the error.
         used: Today's usage, if it cannot be counted from the audit log.
+        exempt_count: How many of today's audit entries do not count.
 
     Raises:
         CommandError: The limit has been reached.
@@ -68,7 +69,7 @@ def require_remaining_quota(
         logged, is_new = ctx.tx.count_recent_audit_entries(
             ctx.group.id, membership, quota.audit_kinds, get_quota_day_start(ctx), ctx.now
         )
-        count = logged if used is None else used
+        count = logged - exempt_count if used is None else used
         limit = quota.get_limit(membership.effective_role, is_new=is_new)
     if count >= limit:
         raise CommandError(quota.format_limit_reached(count), buttons=buttons)

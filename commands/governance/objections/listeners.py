@@ -43,7 +43,9 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
     submission = Submission(reason, objection.remedy if objection else "")
     objection = objection or raising.make_objection(ctx, poll, participant, ObjectionKind.OBJECTION)
     raising.publish_objection(ctx, poll, objection, submission)
-    return confirmations.format_objection_posted(reason, raising.describe_response_request(ctx, poll, participant))
+    return confirmations.format_objection_posted(
+        objection, reason, raising.describe_response_request(ctx, poll, participant)
+    )
 
 
 def notify_objectors_of_edit(ctx: Context, event: PollReworded) -> None:

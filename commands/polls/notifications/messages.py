@@ -17,11 +17,10 @@ from commands.polls.domain.periods import is_past_half_of_voting_period
 from commands.polls.selectors.details import build_poll_details
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.selectors.public_calls import format_public_url
-from commands.polls.selectors.records import get_record_details
 from commands.polls.selectors.requests import get_call_to_vote
 from commands.polls.services.closing.announcing import get_card_thread
 from commands.polls.services.notices import WAIT_FOR_MENTIONS
-from commands.polls.views import announcement, card, draws, records
+from commands.polls.views import announcement, card, draws
 from commands.polls.views.announcement import OutcomeAnnouncement
 from commands.polls.views.public_calls import format_consultation_notification, render_consultation_card
 from commands.polls.views.requests import make_vote_item
@@ -159,11 +158,7 @@ def render_call_to_vote(context: MessageContext[UnitOfWork]) -> MessageContent |
     if delivery_log.was_mentioned_since(tx, poll.key, context.address, context.now - WAIT_FOR_MENTIONS):
         return None
     request = get_call_to_vote(tx, poll, None)
-    item = (
-        records.make_inbox_item(request, get_record_details(tx, poll), None)
-        if poll.is_record
-        else make_vote_item(request)
-    )
+    item = make_vote_item(request)
     card_ref = outbox.find_posted_card(tx, POLL_CARD_KIND, poll.key, context.address)
     title = to_text(Link(poll.question, card_ref)) if card_ref else item.title
     difference = item.note if isinstance(item.note, Quote) else None  # The editor's note is for the voters.

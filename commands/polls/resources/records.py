@@ -28,6 +28,6 @@ def make_attendance(ctx: Context, details: PollDetails, record: RecordDetails) -
         prospect=None
         if details.outcome
         else ctx.localize(records.format_prospect(details, record, public=ctx.is_outsider)),
-        note=ctx.localize(records.NO_VOTE_NOTICE if ctx.is_outsider else records.format_small_print(record)),
+        note=ctx.localize(records.format_small_print(record, public=ctx.is_outsider)),
         actions=[make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), buttons)],
     )

@@ -11,6 +11,7 @@ from commands.polls.domain.consensus import can_pass_unless_objected
 from commands.polls.domain.details import CallToVote, is_in_last_call
 from commands.polls.selectors.counts import list_awaited_groups
 from commands.polls.selectors.reach import list_last_call_groups
+from commands.polls.selectors.records import get_record_details
 from commands.polls.selectors.versions import find_amendment
 from storage.audit import get_participant_name
 from storage.members import people
@@ -45,27 +46,22 @@ def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> 
     return [(poll, voter) for poll, voter in on_roll if ctx.now < poll.closes_at and is_awaiting(poll, voter)]
 
 
-def get_blocked_poll_ids(tx: UnitOfWork, polls: Sequence[Poll]) -> set[int]:
-    """Return the ids of those polls that silence would carry, but for an open objection to the whole."""
-    promised = [poll for poll in polls if can_pass_unless_objected(poll) and not poll.item_count]
-    summaries = summarize_objections_by_poll(tx, promised) if promised else {}
-    return {poll_id for poll_id, summary in summaries.items() if summary.open_short_ids}
-
-
 def get_call_to_vote(
-    tx: UnitOfWork, poll: Poll, voter: Voter | None, *, ignores_vote: bool = False, batch_ids: tuple[int, ...] = ()
+    tx: UnitOfWork, poll: Poll, voter: Voter | None, *, ignores_vote: bool = False, batch: Sequence[Poll] = ()
 ) -> CallToVote:
     """Collect what a voter is told about an open poll, or the whole channel if `voter` is None.
 
-    A secret vote is always ignored, unless somebody else has entered it. `batch_ids` are the ids of all polls
-    in a list that has this one. Their changes are read together.
+    A secret vote is always ignored, unless somebody else has entered it. `batch` has all polls
+    in a list that has this one. Their changes and objections are read together.
     """
     represented = voter.represented_participant_number if voter else None
     entered_by = voter.entered_by_number if voter and voter.has_voted and not ignores_vote else None
     if ignores_vote or (poll.rules.is_secret and not entered_by):
         voter = None
     has_news = voter is None or voter.changed_seq or poll.last_call or poll.corrected_at
-    poll_ids = batch_ids or (poll.id,)
+    batch = batch or (poll,)
+    poll_ids = tuple(listed.id for listed in batch)
+    is_promised = poll.is_record or (can_pass_unless_objected(poll) and not poll.item_count)
     list_changes = partial(poll_changes.list_changes_by_poll, tx, poll_ids)
     return CallToVote(
         poll=poll,
@@ -77,6 +73,8 @@ def get_call_to_vote(
         amendment=find_amendment(tx, poll, voter),
         entered_by_name=get_participant_name(tx, poll.group_id, entered_by),
         represented_name=get_participant_name(tx, poll.group_id, represented),
+        is_blocked=is_promised and bool(summarize_objections_by_poll(tx, batch)[poll.id].open_short_ids),
+        record=get_record_details(tx, poll) if poll.is_record else None,
     )
 
 

@@ -8,7 +8,7 @@ import sqlalchemy as sa
 from bot.contracts.interactions import Form
 from bot.rendering.audit_report import format_problems
 from commands.polls.selectors.outcome import get_outcome
-from commands.polls.services.opening.quotas import MEMBER_LIMIT_WITH_RECORDS
+from commands.polls.services.opening.quotas import RECORDS_QUOTA
 from storage.polls import agreements, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -187,9 +187,27 @@ async def test_new_member_makes_no_quorum_and_needs_a_facilitator(world: World) 
 async def test_note_taker_can_write_up_a_whole_meeting(world: World) -> None:
     _, ben, *_ = await set_up_group(world)
     world.app.engine.registry.enforces_quotas = True
-    for number in range(MEMBER_LIMIT_WITH_RECORDS):
+    for number in range(RECORDS_QUOTA.member_limit):
         await ben.send(f'/agreed "Resolution {number}" present:all')
-    await ben.send(f"{HALL} present:all", expect="refusal")
+    assert "limit of records" in (await ben.send(f"{HALL} present:all", expect="refusal")).text
+    await ben.send("/poll cancel P-1 Mistake", expect="any")
+    await ben.click("Confirm")
+    await ben.send(f"{HALL} present:all", expect="refusal")  # Cancelling gives no way to flood the channel.
+    await ben.send('/poll "Buy a piano?"')
+
+
+async def test_nothing_promises_that_a_blocked_record_or_poll_will_pass(world: World) -> None:
+    ana, _, cleo, dan = await set_up_group(world)
+    await ana.send(HALL)
+    await ana.send('/consensus "Meet outdoors?"')
+    assert "unless disputed" in (await dan.send("/vote")).text
+    assert "Dispute posted" in (await cleo.send('/dispute P-1 "We did not"')).text
+    await cleo.send('/object P-2 "It rains"')
+    for line in ("/inbox", "/vote", "/poll show P-2 ballot"):
+        assert "unless" not in (await dan.send(line)).text, line
+    posts = "\n".join((await world.advance(days=7)).posts)
+    assert "cleo disputes this record" in posts
+    assert "unless" not in posts
 
 
 async def test_final_record_names_whoever_changed_it(world: World) -> None:
@@ -247,6 +265,9 @@ async def test_only_a_vote_supersedes_a_vote(world: World) -> None:
     listed = (await ana.send("/decision list")).text
     assert "Buy the hall? Passed by vote, 3 to 0." in listed
     assert "Meet outdoors? Passed without objection." in listed
+    digest = (await ana.send("/digest")).text
+    for way in ("Passed by vote, 3 to 0.", "Passed without objection.", "as recorded by ana."):
+        assert way in digest
     for later in ("D-2", "D-3"):
         await ana.send(f"/decision supersede D-1 by:{later}", expect="refusal")
     await ana.send("/decision supersede D-2 by:D-3")

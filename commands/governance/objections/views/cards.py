@@ -275,6 +275,7 @@ def render_response_request(objection: Objection) -> InboxItem:
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=objection), objection.group_id)
     lead = _format_response_deadline(objection.poll)
     if objection.poll.is_record and not objection.is_comment:
+        news = Text("{name} disputes this record.", name=name)
         choices = (make_edit_record_button(objection.poll), respond, *list_vote_buttons(objection.poll))
         return _make_inbox_item(objection, Text("Disputed"), news, *choices, quote=objection.text)
     ways_forward = () if objection.is_comment else list_ways_forward(objection.poll)
@@ -327,7 +328,8 @@ def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Pa
     poll = objection.poll
     response = Quote(format_text_or_erased_placeholder(objection.response, standalone=True), author=name)
     deadline = None if poll.is_draft or poll.ended_at else Text("{text}.", text=_format_response_deadline(poll))
-    item = replace(item, lead=Text("Response to your objection"), note=response, detail=to_blocks([deadline]))
+    lead = Text("Response to your dispute") if objection.poll.is_record else Text("Response to your objection")
+    item = replace(item, lead=lead, note=response, detail=to_blocks([deadline]))
     if not changes:
         return item
     if poll.rules.has_fallback_vote or poll.rules.silence_quorum:  # An edit after the response is news too.
