@@ -23,7 +23,7 @@ from bot.dates.predicates import (
 )
 from bot.dates.rescheduling import is_reschedule_phrase
 from bot.dates.time_ranges import TimeRange, parse_time_range
-from bot.framework.params import ChoiceParam, CustomParam, DateTimeParam, EntityParam, ValueSyntax
+from bot.framework.params import ChoiceParam, CustomParam, DateTimeParam, EntityParam, PersonParam, ValueSyntax
 from bot.framework.signature import Param
 from bot.i18n.input_words import compile_localized_pattern, make_keyword_set
 from bot.parse.date_ranges import parse_date_range
@@ -34,6 +34,7 @@ from bot.parse.values import is_clearing, parse_yes_no
 SELF_KEYWORDS: Final = make_keyword_set("me myself")
 MAX_WORDS_PER_VALUE: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
+NAME_SEPARATOR_PATTERN: Final = r"[,，、،|\n]| (?:{and}|&) "
 _AND: Final = make_keyword_set("and &")
 _MENTION: Final = re.compile(r"@[^\s,;?!:'’]+|<[@!][^\s>]+>")
 CHANNEL_MENTION_PATTERN: Final = re.compile(r"#(?![0-9]+$)[\w.-]+|<#[0-9]+>")
@@ -89,7 +90,8 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     if _is_listed_value(param, phrase):
         return phrase
     if param.syntax is ValueSyntax.PEOPLE:
-        return match_people(phrase.split())
+        takes_names = is_named and isinstance(kind, PersonParam) and kind.multiple and kind.allow_unknown_names
+        return match_people(phrase.split()) or (phrase if takes_names and _is_mixed_name_list(phrase) else None)
     if is_short_id(tokens[0]) and not is_named:
         return None  # An id is never the beginning of another value.
     if param.is_date:
@@ -123,6 +125,12 @@ def match_people(words: Sequence[str]) -> str | None:
         return None
     names = [word for word in words if not _is_conjunction(word)]
     return ", ".join(name.rstrip(_TRAILING) for name in names) if all(map(_is_person, names)) else None
+
+
+def _is_mixed_name_list(phrase: str) -> bool:
+    """Return whether plain names continue a list of people, as in `me, Ana and Ben`."""
+    names = [name.strip() for name in compile_localized_pattern(NAME_SEPARATOR_PATTERN).split(phrase)]
+    return _is_person(names[0]) and all(" " not in name and not is_date(name) for name in names if name)
 
 
 def _match_ids(kind: EntityParam, tokens: Sequence[Token]) -> str | None:

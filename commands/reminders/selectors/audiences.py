@@ -11,8 +11,8 @@ from bot.framework.feature import SuggestionFilter, accept_all_entities
 from bot.framework.params import PersonRef
 from bot.i18n import Code, StakeholderName, Text, verbatim_text
 from bot.i18n.input_words import compile_localized_pattern
-from bot.parse.matchers import CHANNEL_MENTION_PATTERN, SELF_KEYWORDS
-from bot.parse.resolver import NAME_SEPARATOR_PATTERN, resolve_person
+from bot.parse.matchers import CHANNEL_MENTION_PATTERN, NAME_SEPARATOR_PATTERN, SELF_KEYWORDS
+from bot.parse.resolver import resolve_person
 from commands.common.context import Context
 from commands.reminders import views
 from commands.reminders.commands import AUDIENCE_KEYWORDS, AudienceKeyword

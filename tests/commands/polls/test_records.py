@@ -184,6 +184,13 @@ async def test_new_member_makes_no_quorum_and_needs_a_facilitator(world: World) 
     assert (await is_adopted(world, 2), await is_adopted(world, 3)) == (None, None)
 
 
+@pytest.mark.parametrize("names", ["me, Ana and ben", "@cleo, Ana, and Ben, yesterday", '"me, Ana and ben"'])
+async def test_attendees_can_be_listed_by_plain_names(world: World, names: str) -> None:
+    _, _, cleo, _ = await set_up_group(world)
+    await cleo.send(f'/agreed "Rent the hall" present:{names}')
+    assert await world.read_db(lambda tx: agreements.get_attendee_numbers(tx, 1)) == {1, 2, 3}
+
+
 async def test_note_taker_can_write_up_a_whole_meeting(world: World) -> None:
     _, ben, *_ = await set_up_group(world)
     world.app.engine.registry.enforces_quotas = True
