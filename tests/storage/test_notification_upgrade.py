@@ -96,3 +96,17 @@ def test_cover_requests_and_invitations_of_0_2_0_follow_the_new_rules(empty_data
     rows = read_rows(database)
     assert {row["version"] for row in rows["notified_item"]} == {f"cover assigned None {asked_at}"}
     assert [row["message_id"] for row in rows["sent_email"] if row["quoted_poll_hash"]] == ["later"]
+
+
+@pytest.mark.postgres
+def test_next_turn_keeps_its_holder_if_more_members_now_take_part(empty_database_url: str) -> None:
+    database = Database(empty_database_url)
+    now = load_dump(database, "0.2.0")
+    with database.begin_schema_change() as connection:
+        connection.execute(sa.text("UPDATE turn SET state = 'planned', backup_number = NULL WHERE id = 2"))
+        connection.execute(sa.text("UPDATE membership SET stakeholder_id = NULL WHERE number = 2"))
+
+    migrate_database(database, now)
+
+    states = {row["id"]: row["state"] for row in read_rows(database)["turn"]}
+    assert (states[2], states[3]) == ("assigned", "planned")

@@ -1,4 +1,4 @@
-"""Update what earlier releases stored about requests for cover and about invitations.
+"""Update what earlier releases stored about turns, requests for cover and invitations.
 
 Version 0008, after 0007.
 """
@@ -19,6 +19,7 @@ depends_on = None
 def upgrade() -> None:
     _remove_rescheduling_from_cover_requests()
     _stop_votes_by_reply_to_invitations()
+    _keep_holders_of_next_turns()
 
 
 def _remove_rescheduling_from_cover_requests() -> None:
@@ -37,4 +38,19 @@ def _stop_votes_by_reply_to_invitations() -> None:
         "UPDATE sent_email SET quoted_poll_hash = '' WHERE unsubscribe_command LIKE '%~member.decline~%'"
         " AND NOT EXISTS (SELECT 1 FROM sent_email AS earlier WHERE earlier.account = sent_email.account"
         " AND earlier.unsubscribe_command = sent_email.unsubscribe_command AND earlier.sent_at < sent_email.sent_at)"
+    )
+
+
+def _keep_holders_of_next_turns() -> None:
+    """Offer each rotation's next turn early, where members without a stakeholder group now change the order.
+
+    Handovers and digests have named its holders. The next replanning chooses its backup, and notifies them.
+    """
+    op.execute(
+        "UPDATE turn SET state = 'assigned' WHERE state = 'planned'"
+        " AND NOT EXISTS (SELECT 1 FROM turn AS earlier WHERE earlier.rotation_id = turn.rotation_id"
+        " AND earlier.state IN ('planned', 'assigned') AND earlier.starts_at < turn.starts_at)"
+        " AND id IN (SELECT turn_id FROM turn_assignment WHERE stakeholder_id IS NOT NULL)"
+        " AND group_id IN (SELECT group_id FROM membership"
+        " WHERE stakeholder_id IS NULL AND ended_at IS NULL AND role != 'observer')"
     )
