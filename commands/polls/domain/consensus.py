@@ -42,10 +42,15 @@ def list_policy_methods(policy: PollPolicy) -> tuple[str, ...]:
     return policy.methods
 
 
-def add_fallback_vote(poll: Poll, policy: PollPolicy) -> PollRules:
-    """Return the rules of a poll that is opening, noting whether only a vote can overcome an objection."""
+def add_adoption_limits(poll: Poll, policy: PollPolicy) -> PollRules:
+    """Return the rules of a poll that is opening, noting what nobody may overrule or determine in it."""
     seeks_consensus = poll.method in (*CONSENSUS_METHODS, VotingMethod.HUM) and poll.is_proposal and not poll.purpose
-    return replace(poll.rules, has_fallback_vote=seeks_consensus and has_binding_vote(policy))
+    is_governed = poll.is_binding or poll.rules.is_determined_by_facilitator
+    return replace(
+        poll.rules,
+        has_fallback_vote=seeks_consensus and has_binding_vote(policy),
+        is_outside_charter=seeks_consensus and not is_governed,
+    )
 
 
 def _has_replaceable_quorum(policy: PollPolicy) -> bool:
@@ -85,12 +90,6 @@ def can_pass_unless_objected(poll: Poll) -> bool:
     return poll.is_binding and poll.rules.can_pass_in_silence and not poll.rules.is_determined_by_facilitator
 
 
-def is_advisory(poll: Poll) -> bool:
-    """Return whether a hum or rough consensus poll is outside the group's rules, and so has none of their quorums."""
-    is_judged = poll.method in (VotingMethod.HUM, VotingMethod.ROUGH_CONSENSUS)
-    return is_judged and not (poll.is_binding or poll.rules.is_determined_by_facilitator)
-
-
 @frozen(kw_only=True)
 class ConsensusEvidence:
     """How people voted in a closed poll, for the person who determines its outcome.
@@ -118,5 +117,3 @@ class ConsensusEvidence:
     """The number of objections that were overruled, which their authors have not given up."""
     has_fallback_vote: bool = False
     """Whether only a vote can overcome an objection."""
-    is_advisory: bool = False
-    """Whether the group's rules let no outcome of the poll adopt its proposal."""

@@ -54,7 +54,6 @@ class DesignationRuledOutMessages:
     MAJORITY = Text("There are more votes in favour than against.")
     NOT_UNANIMOUS = Text("Support is not unanimous.")
     NEEDS_VOTE = Text("An objection is unresolved, so only a vote can adopt the proposal.")
-    ADVISORY = Text("This poll is non-binding. To adopt the proposal, post it as a vote or a consensus poll.")
     NO_QUORUM = Text("The quorum was not reached.")
 
 
@@ -105,8 +104,6 @@ def find_designation_exclusion_reason(
     if sustained and tuple(designations) == DEFAULT_DESIGNATIONS and is_adopting_designation(outcome) is not False:
         # No published rule lets a facilitator decide over an objection here.
         checks = [(evidence.has_fallback_vote, reasons.NEEDS_VOTE), *checks, no_majority]
-    if is_adopting_designation(outcome) is not False:
-        checks.append((evidence.is_advisory, reasons.ADVISORY))
     if is_adopting_designation(outcome):
         checks.append((evidence.unanswered_comment_count > 0, reasons.UNANSWERED_COMMENT))
     return next((reason for applies, reason in checks if applies), None)

@@ -20,10 +20,10 @@ from commands.governance.decisions.domain.outcomes import (
 )
 from commands.polls.domain import item_lists
 from commands.polls.domain.consensus_levels import is_adopting_designation
-from commands.polls.selectors import determination
+from commands.polls.selectors import adoption, determination
 from commands.polls.selectors.charter_limits import get_poll_policy
 from commands.polls.selectors.public_calls import make_respond_buttons
-from commands.polls.views.consensus import list_vote_buttons
+from commands.polls.views.consensus import format_adoption_limit, list_vote_buttons
 from commands.polls.views.determinations import format_consensus_level, get_lowercase_level_translations
 from storage.db.normalize import normalize_name
 from storage.decisions import decisions
@@ -120,7 +120,18 @@ def parse_outcome(ctx: Context, poll: Poll, raw: str, raw_meaning: str) -> Deter
     Raises:
         CommandError: The designation is unknown or contradicted by the votes, or a required meaning is missing.
     """
-    designation = _parse_designation(ctx, poll, raw)
+    outcome = _parse_meaning(poll, _parse_designation(ctx, poll, raw), raw_meaning)
+    needs_recount = outcome.is_adopted and poll.rules.is_outside_charter
+    if needs_recount and not adoption.meets_decision_rules(ctx.tx, poll, outcome.winning_options):
+        text = Text(
+            "This poll cannot adopt that. {limit} Ask again with your group’s usual voting method.",
+            limit=format_adoption_limit(poll.rules),
+        )
+        raise CommandError(text, buttons=list_vote_buttons(poll))
+    return outcome
+
+
+def _parse_meaning(poll: Poll, designation: str, raw_meaning: str) -> DeterminedOutcome:
     choices = determination.list_possible_designation_outcomes(poll, designation)
     if not choices:
         has_casting_vote = designation in determination.list_casting_vote_options(poll)
@@ -157,7 +168,7 @@ def _parse_designation(ctx: Context, poll: Poll, raw: str) -> str:
         text = Text("The outcome cannot be recorded as “{outcome}”. {reason}", outcome=outcome, reason=reason)
         if reason is DesignationRuledOutMessages.UNANSWERED_COMMENT:
             raise CommandError(text, buttons=make_respond_buttons(ctx.tx, poll.group_id, poll.id))
-        if reason in (DesignationRuledOutMessages.NEEDS_VOTE, DesignationRuledOutMessages.ADVISORY):
+        if reason is DesignationRuledOutMessages.NEEDS_VOTE:
             raise CommandError(text, buttons=list_vote_buttons(poll))
         raise invalid_argument_error("designation", text)
     return chosen
