@@ -26,7 +26,7 @@ from commands.governance.objections.services import responding
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain import item_lists
 from commands.polls.domain.events import BindingPollEnded
-from commands.polls.services.editing.deadlines import extend_deadline_for_edit, require_time_to_read_edit
+from commands.polls.services.editing.deadlines import extend_deadline_for_edit, require_time_to_amend
 from commands.polls.services.editing.rewording import reword_item
 from commands.polls.services.opening.binding_polls import MAX_RANKED_OPTIONS, open_binding_poll
 from storage import audit
@@ -79,7 +79,7 @@ def _record_response(ctx: Context, objection: Objection, text: LazyText, resolut
 def accept_amendment(ctx: Context, objection: Objection) -> Reply:
     """Replace an item's text with an objection's wording, and record that as the response."""
     item = objection.poll
-    require_time_to_read_edit(ctx.tx, ctx.now, item)
+    require_time_to_amend(ctx.tx, ctx.now, item)
     _record_response(
         ctx,
         objection,
