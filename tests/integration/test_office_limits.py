@@ -110,7 +110,9 @@ async def test_non_candidate_facilitator_enters_the_tiebreak_numbers(world: Worl
     await cast_ballots("P-3", "chi > ben", chi, eve)
     await advance_past_poll(world)
     await ana.send('/poll tiebreak P-3 "EuroMillions of friday"')
+    assert "Enter the published random numbers" in "".join((await world.advance(days=3)).list_dms("ana"))
     await ana.send('/poll tiebreak P-3 "3 7 21 31"')
+    assert "Elected: " in "".join((await world.advance(days=8)).list_dms("eve"))
     details = await read_reply(eve, "/poll show P-3")
     assert "EuroMillions of friday" in details
     assert "3 7 21 31" in details

@@ -121,6 +121,14 @@ async def test_refused_email_holds_up_no_other_and_is_given_up_without_a_bounce(
     assert not any(await site.world.read_db(lambda tx: tx.exec(select(Account.refused_at)).all()))
 
 
+async def test_coordinator_is_told_of_delayed_emails(site: Site) -> None:
+    ana = await create_web_group(site)
+    await add_web_member(site)
+    site.mail_server.refusals["DATA"] = SPAM
+    await ana.send('/poll open "Tea?" closes:"in 7 days" binding:no')
+    assert "Emails are delayed" in "".join((await site.world.advance(hours=26)).list_dms("ana"))
+
+
 async def test_relay_that_accepts_a_member_has_no_outage(site: Site) -> None:
     await create_web_group(site)
     await add_web_member(site)

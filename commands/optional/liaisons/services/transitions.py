@@ -72,8 +72,6 @@ def apply_request_event(
     tx = ctx.tx
     group_id = side.group_id
     leaving_ids = set(leaving)
-    # A member of the sending group had claimed it.
-    is_internal = request.assigned_group_id == request.sender_group_id
     request.sqlmodel_update(dict(changes))
     event = LiaisonEvent(
         request_id=side.request_id,
@@ -111,7 +109,7 @@ def apply_request_event(
             facts,
         )
         is_bystander = request.state == LiaisonStatus.OFFERED and party.group_id != request.sender_group_id
-        if not ((is_own and ctx.membership_or_none and not is_internal) or leaves or is_bystander):
+        if not (leaves or is_bystander):
             _notify_party(ctx, side, party)
     if kind is LiaisonEventKind.RESPONDED and group_id != request.sender_group_id:
         delivery_log.schedule_email_only_notification_planning(tx, request.sender_group_id, ctx.now)
@@ -276,5 +274,7 @@ def restore_undo_snapshot(ctx: Context, saved: UndoableEvent) -> LiaisonSide:
     side.request.assigned_group_id = saved.before.assigned_group_id
     side.request.claimant_number = saved.before.claimant_number
     side.request.due_at = saved.before.due_at
+    for party in liaisons.list_request_sides(tx, side.request_id):
+        _notify_party(ctx, side, party)
     _schedule_follow_up(ctx, side)
     return side

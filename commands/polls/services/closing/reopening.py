@@ -34,7 +34,7 @@ def reopen_closed_poll(ctx: Context, poll: Poll) -> None:
         poll.closes_at = calendar.add(ctx.now, REOPENED_POLL_DURATION)
         poll.is_extended = False
     withdraw_result(ctx, poll, PollAudit.RESULT_WITHDRAWN)
-    delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)
+    delivery_log.schedule_member_notification_planning(ctx.tx, poll.group_id, ctx.now)
 
 
 def withdraw_result(ctx: Context, poll: Poll, kind: PollAudit) -> None:

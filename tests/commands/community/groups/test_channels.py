@@ -100,6 +100,7 @@ async def test_delivery_failure_is_reported_to_the_coordinator(
     await ben.send("/join civil")
     await ana.send("/group channel add group:Tea", "#annex")
 
+    assert "".join((await world.advance(days=2)).list_dms("ana")).count("Messages have not been delivered") == 1
     inbox = (await ana.send("/inbox")).text
     assert expected in inbox
     assert ("Remove this channel" in inbox) is (failure in CHANNEL_LOST_FAILURES)
