@@ -226,11 +226,12 @@ async def test_an_erased_sender_disappears_from_the_log_of_others(tea: ChatAndEm
 
 
 @pytest.mark.parametrize("votes", ["live", "after", "secret"])
-async def test_the_roll_names_non_voters_only_if_votes_are_visible(tea: ChatAndEmailWorld, votes: str) -> None:
+async def test_the_roll_names_non_voters_to_a_manager_or_if_live(tea: ChatAndEmailWorld, votes: str) -> None:
     await tea.send("ana", f'/poll "Adopt?" binding:no votes:{votes}')
     await tea.send("ben", "/vote yes")
-    roll = (await tea.send("ana", "/poll show P-1 section:voters")).text
-    assert roll.partition("Not voted yet: ")[2] == ("ana, cleo and dan" if votes == "live" else "")
+    for name, sees_names in (("ana", votes != "secret"), ("cleo", votes == "live")):
+        roll = (await tea.send(name, "/poll show P-1 section:voters")).text
+        assert roll.partition("Not voted yet: ")[2] == ("ana, cleo and dan" if sees_names else "")
 
 
 async def test_a_nomination_is_not_repeated_when_its_author_is_erased(tea: ChatAndEmailWorld) -> None:
