@@ -21,6 +21,7 @@ from tests.support.harness import World
 from tests.support.scenarios.consensus_group import GNSO
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
 from tests.support.scenarios.invitations import KAJA, open_draft_poll, send_invitations
+from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, get_email_text
 
@@ -52,7 +53,7 @@ async def test_non_binding_poll_says_so_before_the_vote(world: World) -> None:
     assert NON_BINDING not in (await ben.send("/vote P-2", expect="prompt")).text
 
 
-async def test_invitation_names_the_group_and_leaves_out_a_non_binding_poll(site: Site) -> None:
+async def test_invitation_names_the_group_and_labels_a_quick_poll(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
     await ana.send("/poll cancel P-1")
@@ -60,7 +61,7 @@ async def test_invitation_names_the_group_and_leaves_out_a_non_binding_poll(site
     email = (await send_invitations(site, ana))[1][KAJA]
     assert "Harmattan" in email["Subject"]
     assert email["From"].addresses[0].display_name == "Convenor"
-    assert "Tea?" not in get_email_text(email)
+    assert re.search(r"Tea\?\n.* Quick poll by ana", get_email_text(email))
 
 
 async def test_time_slots_in_an_email_are_readable(site: Site) -> None:
@@ -146,14 +147,13 @@ async def test_item_numbers_have_their_noun(world: World) -> None:
 
 async def test_member_who_left_is_told_so(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send('/poll open "First?"')
-    await world.advance(days=8)
+    await activate_group(world)
     await ana.send('/poll open "Tea?"')
     await world.advance(hours=1)
     await ben.send("/member leave")
-    assert "You left the group during this poll" in (await ben.send("/vote P-2 yes", expect="refusal")).text
+    assert "You left the group during this poll" in (await ben.send("/vote P-1 yes", expect="refusal")).text
     await ben.send(f"/member join {GOVERNMENT}")
-    assert "You voted Yes" in (await ben.send("/vote P-2 yes")).text
+    assert "You voted Yes" in (await ben.send("/vote P-1 yes")).text
 
 
 async def test_group_can_be_created_with_any_preset(world: World) -> None:
