@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.events import MembersRemoved
+from bot.framework.events import MemberLeft, MembersRemoved
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import format_participant
 from commands.common.context import Context
@@ -11,6 +11,7 @@ from commands.governance.objections.domain import Submission
 from commands.governance.objections.services import anonymous, raising, responding, settling
 from commands.governance.objections.views import confirmations
 from commands.polls.domain.events import PollReworded, VoteChanged
+from storage.account import delivery_log
 from storage.engine import outbox
 from storage.objections import objections
 from storage.objections.objections import ObjectionKind, ObjectionStatus
@@ -66,3 +67,8 @@ def void_ineligible_members_objections(ctx: Context, event: MembersRemoved) -> N
             else:
                 objections.set_support(ctx.tx, objection, participant, is_withdrawn=True)
                 outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
+
+
+def notify_facilitators_after_departure(ctx: Context, event: MemberLeft | MembersRemoved) -> None:
+    """Notify the facilitators, who respond to the objections to a former member's polls."""
+    delivery_log.schedule_facilitator_notification_planning(ctx.tx, ctx.group.id, ctx.now)

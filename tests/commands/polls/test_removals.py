@@ -36,6 +36,7 @@ async def test_removed_member_cannot_vote_or_object(world: World) -> None:
     await cleo.send('/object P-1 "Expensive."')
     for name in ("ben", "cleo", "dan"):
         await ana.send(f'/member remove @{name} "Moved on."')
+    assert "Expensive." in "".join((await world.advance(minutes=5)).list_dms("ana")), "the proposer has gone"
     for actor in (ben, cleo, dan):
         for line in ("/vote P-1 no", "/vote P-1 none", '/object P-1 "No."', '/poll recuse P-1 "x" confirmed:yes'):
             assert (await actor.send(line, expect="refusal")).error_code is ErrorCode.NOT_ALLOWED, line
