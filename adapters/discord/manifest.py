@@ -256,7 +256,10 @@ def _plan_option(param: Param, *, is_required: bool) -> Option:
             for member in labels or param.type.choices
         }
     description = _localize_text(param.type.description)
-    return Option(_localize_option_name(param.name), description, param, kind, is_required, choices)
+    name = _localize_option_name(param.name)
+    if param.name == "on" and isinstance(param.type, DateTimeParam):  # The catalogues' "on" means "switch on".
+        name = Localized({**_localize_option_name("date").by_language, SOURCE_LANGUAGE: param.name})
+    return Option(name, description, param, kind, is_required, choices)
 
 
 def _get_option_kind(param: Param) -> OptionKind:

@@ -130,3 +130,8 @@ def test_suggested_examples_are_accepted(language: str) -> None:
                     )
                     if not is_clearing(text, param_type):
                         param_type.parse(text)
+
+
+def test_day_of_a_record_is_translated_as_a_date() -> None:
+    names = {option.name.default: option.name.get("fr") for option in get_manifest().specs_by_name["agreed"].options}
+    assert names["on"] == "date"
