@@ -19,7 +19,7 @@ CALL_SECONDS = 0.1
 QUIET_SECONDS = 3.0
 """Longer than any pause between the edits of a card."""
 MAX_CALLS_PER_VOTE = 1.1
-MAX_WAIT_IN_VOTES = 10
+MAX_WAIT_IN_VOTES = 6
 CHANNEL = "C1"
 
 

@@ -14,7 +14,7 @@ from bot.rendering.plain_text import render_plain_reply
 
 VOTES = 100_000
 PEOPLE, PARTS = 1_000, 100
-MAX_TIME_IN_VOTES = 400
+MAX_TIME_IN_VOTES = 225
 
 
 def run_benchmark() -> Iterator[Measurement]:

@@ -19,7 +19,7 @@ CLOSED, OPEN, VOTED = 180, 20, 10
 """The numbers of closed polls, open polls, and open polls in which everyone has voted."""
 ACTIONS = 2_000
 """The number of action items. A quarter are overdue, and ten are assigned to the coordinator."""
-MAX_TIME_IN_VOTES = 60
+MAX_TIME_IN_VOTES = 35
 
 
 def run_benchmark() -> Iterator[Measurement]:

@@ -14,7 +14,7 @@ from tests.support.database import growth
 MAX_GROWTH = 1.2
 """The limit on the ratio of SQLite steps with 1,000 groups to those with 10, and of an old group to a new one."""
 MEMBERS = 5_000
-MAX_WAIT_IN_VOTES = 40
+MAX_WAIT_IN_VOTES = 23
 """The limit on a vote's latency while a poll opens for all members."""
 
 
