@@ -21,7 +21,7 @@ OBSERVER_PERMISSIONS = ANYONE_PERMISSIONS | {Permission.OBSERVER}
 MEMBER_PERMISSIONS = OBSERVER_PERMISSIONS | {Permission.MEMBER}
 FACILITATOR_PERMISSIONS = MEMBER_PERMISSIONS | {Permission.FACILITATOR}
 COORDINATOR_PERMISSIONS = FACILITATOR_PERMISSIONS | {Permission.COORDINATOR}
-POLICY_COMMANDS = {"poll open", "call", "meeting schedule"}
+POLICY_COMMANDS = {"poll open", "call", "decision record", "meeting decide", "meeting schedule"}
 """Commands that members may also use while the group lets them open polls and schedule meetings."""
 
 

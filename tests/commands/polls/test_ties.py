@@ -111,7 +111,7 @@ async def test_choice_is_drawn_only_among_tied_options(world: World) -> None:
     winner = ("Geneva", "Nairobi")[entry["picks"][0] - 1]  # type: ignore[index]
     assert response.text.startswith(f"✓ {winner}.")
     assert (await list_audit_kinds(world, "P-1"))[-3:] == ["poll.closed", "poll.draw_announced", "poll.drawn"]
-    assert f"{winner}." in (await people["ben"].send("/decision list")).text, "what passes is a decision"
+    assert f"{winner}, by vote." in (await people["ben"].send("/decision list")).text, "what passes is a decision"
 
 
 async def test_numbers_are_rejected_before_sources_are_announced(world: World) -> None:
