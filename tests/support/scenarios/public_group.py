@@ -28,7 +28,7 @@ ana: /poll edit P-1 "Changed for the group alone" confirmed:yes
 ben: /member join "private sector"
 chi: /member join "civil society"
 dee: /member join "technical community"
-ana: /rotation create facilitator every:"every 4 weeks" starts:"in 4 weeks"
+ana: /rotation create facilitator every:"every 4 weeks" starts:"in 4 days"
 ana: /poll open "Hold every session in four languages" text:{HOSTILE.replace('"', "'")!r} closes:"in 4 days"
 ben: /objection raise P-2 "Who pays for the other two? https://example.org/budget"
 ana: /objection respond O-1 "The common fund." changes
