@@ -112,8 +112,8 @@ class DiscordMarkup(EmojiMarkup):
         if isinstance(date, ShortDay):
             return PLAIN_MARKUP.render_short_date(date, locale)
         if date.ends_at:
-            return f"<t:{int(date.instant.timestamp())}:f>–<t:{int(date.ends_at.timestamp())}:t>"
-        return f"<t:{int(date.instant.timestamp())}:f>"
+            return f"<t:{int(date.instant.timestamp())}:F>–<t:{int(date.ends_at.timestamp())}:t>"
+        return f"<t:{int(date.instant.timestamp())}:F>"
 
 
 class NotificationMarkup(DiscordMarkup):

@@ -136,8 +136,8 @@ def make_mrkdwn_object(text: str) -> Json:
 
 
 def make_section_block(text: str) -> Json:
-    """Build a section block from `mrkdwn` text."""
-    return {"type": "section", "text": make_mrkdwn_object(text)}
+    """Build a section block from `mrkdwn` text. Without `expand`, Slack may fold it behind "Show more"."""
+    return {"type": "section", "text": make_mrkdwn_object(text), "expand": True}
 
 
 def _make_context(text: str) -> Json:
@@ -192,7 +192,7 @@ def _join_previous_block(previous: Json, part: Json, source: ChatBlock) -> bool:
 
 
 def _is_text_section(block: Json) -> bool:
-    return block["type"] == "section" and block.keys() == {"type", "text"}
+    return block["type"] == "section" and block.keys().isdisjoint(("fields", "accessory"))
 
 
 def _can_merge_sections(first: Json, second: Json) -> bool:
@@ -250,6 +250,7 @@ def _render_columns(block: FieldList, locale: UserLocale) -> Json:
     return {
         "type": "section",
         "fields": [make_mrkdwn_object(truncate_mrkdwn(text, limits.MAX_FIELD_LENGTH)) for text in texts],
+        "expand": True,
     }
 
 

@@ -77,7 +77,7 @@ async def render_task_pictures(guide: Path, demo: Path) -> dict[str, str]:
                 pictures[task.drawing] = _render_newest_message(simulation, simulation.format_channel(CHANNEL))
             elif task.drawing:
                 blocks = render_message(reply.blocks, reply.locale).blocks
-                pictures[task.drawing] = render_svg(f"The reply to {task.slack}", blocks)
+                pictures[task.drawing] = render_svg(f"The reply to {task.slack}", blocks, simulation.clock.now())
     finally:
         await simulation.close()
     return pictures
@@ -92,7 +92,9 @@ def _render_newest_message(simulation: Simulation, channel: str) -> str:
         and not message.content.is_pinned
         and (message.channel.is_private or isinstance(message.content.blocks[0], Heading))
     )
-    return render_svg("A message from Convenor in Slack", render_post_pages(content, 1)[0].blocks)
+    return render_svg(
+        "A message from Convenor in Slack", render_post_pages(content, 1)[0].blocks, simulation.clock.now()
+    )
 
 
 async def _write_all_pictures(folder: Path) -> None:

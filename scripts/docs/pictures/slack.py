@@ -19,11 +19,12 @@ from adapters.slack.modals import ModalOrigin, render_form_modal
 from adapters.slack.pagination import render_post_pages
 from bot.contracts.interactions import Form
 from scripts.docs.pictures.canvas import SLACK_THEME, ChatCanvas, TextSpan, TextStyle, write_pictures
-from scripts.docs.pictures.terminal import create_sample_poll, open_simulation
+from scripts.docs.pictures.terminal import START_TIME, create_sample_poll, open_simulation
+from tests.support.chat.chat_preview import format_slack_dates
 
 _STYLED_TEXT = re.compile(r"([*`~])(.+?)\1")
 _STYLES = {"*": TextStyle.BOLD, "`": TextStyle.CODE, "~": TextStyle.STRUCK}
-_LINK_OR_DATE = re.compile(r"<(?:[^|>]*\|)?([^>]*)>")
+_LINK = re.compile(r"<(?:[^|>]*\|)?([^>]*)>")
 Json = dict[str, Any]
 
 
@@ -36,9 +37,9 @@ def render_pictures() -> dict[str, str]:
     """Render the Slack pictures as SVG, keyed by file name."""
     card, pinned, modal = asyncio.run(_make_sample_blocks())
     return {
-        "slack-card.svg": render_svg("A card of a poll in Slack", card),
-        "slack-pinned.svg": render_svg("The pinned card of a group in Slack", pinned),
-        "slack-modal.svg": render_svg("The window that asks for a new poll in Slack", modal),
+        "slack-card.svg": render_svg("A card of a poll in Slack", card, START_TIME),
+        "slack-pinned.svg": render_svg("The pinned card of a group in Slack", pinned, START_TIME),
+        "slack-modal.svg": render_svg("The window that asks for a new poll in Slack", modal, START_TIME),
     }
 
 
@@ -60,8 +61,8 @@ async def _make_sample_blocks() -> tuple[list[Json], ...]:
         return *(render_post_pages(content, 1)[0].blocks for content in (card, pinned)), modal_blocks
 
 
-def render_svg(title: str, blocks: Sequence[Json]) -> str:
-    """Draw the Block Kit blocks of a message or a modal."""
+def render_svg(title: str, blocks: Sequence[Json], now: datetime) -> str:
+    """Draw the Block Kit blocks of a message or a modal, with dates as Slack writes them at `now`."""
     canvas = ChatCanvas(title, SLACK_THEME, is_message=all(block["type"] != "input" for block in blocks))
     for block in blocks:
         match block["type"]:
@@ -69,7 +70,7 @@ def render_svg(title: str, blocks: Sequence[Json]) -> str:
                 canvas.draw_heading(block["text"]["text"])
                 canvas.add_gap(6)
             case "section":
-                _draw_section(block, canvas)
+                _draw_section(block, canvas, now)
             case "actions":
                 buttons = {_format_label(element): element.get("style") for element in block["elements"]}
                 primary = next((label for label, style in buttons.items() if style == "primary"), "")
@@ -77,7 +78,7 @@ def render_svg(title: str, blocks: Sequence[Json]) -> str:
             case "context":
                 (element,) = block["elements"]
                 for line in element["text"].splitlines():
-                    canvas.draw_footnote("".join(text for _, text in _parse_mrkdwn(line)))
+                    canvas.draw_footnote("".join(text for _, text in _parse_mrkdwn(line, now)))
                 canvas.add_gap(12)
             case "divider":
                 canvas.add_gap()
@@ -88,10 +89,12 @@ def render_svg(title: str, blocks: Sequence[Json]) -> str:
     return canvas.render_svg()
 
 
-def _draw_section(block: Json, canvas: ChatCanvas) -> None:
+def _draw_section(block: Json, canvas: ChatCanvas, now: datetime) -> None:
     margin = canvas.draw_accessory(_format_label(block["accessory"])) if "accessory" in block else 0
     for line in block["text"]["text"].split("\n"):
-        canvas.draw_line(_parse_mrkdwn(line.removeprefix(">").lstrip()), margin=margin, is_quote=line.startswith(">"))
+        canvas.draw_line(
+            _parse_mrkdwn(line.removeprefix(">").lstrip(), now), margin=margin, is_quote=line.startswith(">")
+        )
     canvas.add_gap(12)
 
 
@@ -121,9 +124,9 @@ def _draw_input(block: Json, canvas: ChatCanvas) -> None:
             raise ValueError(f"cannot draw {other}")
 
 
-def _parse_mrkdwn(line: str) -> Iterator[TextSpan]:
+def _parse_mrkdwn(line: str, now: datetime) -> Iterator[TextSpan]:
     """Split a line of Slack's mrkdwn into styled spans."""
-    line = _LINK_OR_DATE.sub(r"\1", line.replace(WORD_JOINER, ""))
+    line = _LINK.sub(r"\1", format_slack_dates(line, now).replace(WORD_JOINER, ""))
     end = 0
     for match in _STYLED_TEXT.finditer(line):
         yield TextStyle.PLAIN, unescape(line[end : match.start()])

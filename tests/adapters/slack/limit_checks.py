@@ -77,6 +77,7 @@ def check_block(block: dict[str, Any]) -> None:
                 check_text(field, 2000, "mrkdwn")
         case "section":
             check_text(block["text"], 3000, "mrkdwn")
+            assert block["expand"] is True, "Slack may fold this text"
         case "divider":
             pass
         case "table":

@@ -75,7 +75,7 @@ def test_only_slack_channels_are_linked() -> None:
 
 def test_datetime_uses_slack_date_syntax() -> None:
     assert format_markup(Text("{time}", time=AT)) == (
-        "<!date^1796133600^{date_short_pretty} {time}|Tuesday 1 December 2026, 15:00 in Paris>"
+        "<!date^1796133600^{date_long_pretty}, {time}|Tuesday 1 December 2026, 15:00 in Paris>"
     )
 
 

@@ -109,15 +109,26 @@ def _render_slack_block(block: Json, now: datetime) -> str:
             return "<hr>"
 
 
-def _render_mrkdwn(text: str, now: datetime) -> str:
-    """Convert Slack mrkdwn, which is already HTML-escaped, to HTML."""
+def format_slack_dates(text: str, now: datetime) -> str:
+    """Write the date tokens in mrkdwn as Slack does for an American reader in UTC: "Monday, January 18th, 2:00 PM".
+
+    Slack's guide to formatting omits the year within six months of `now`, and has words for the nearest days.
+    """
 
     def format_date(match: re.Match[str]) -> str:
         when = datetime.fromtimestamp(int(match[1]), UTC)
-        relative_day = {-1: "yesterday", 0: "today", 1: "tomorrow"}.get((when.date() - now.date()).days)
-        return match[2].format(date_short_pretty=relative_day or f"{when:%b} {when.day}", time=f"{when:%H:%M}")
+        days = (when.date() - now.date()).days
+        suffix = {1: "st", 2: "nd", 3: "rd", 21: "st", 22: "nd", 23: "rd", 31: "st"}.get(when.day, "th")
+        year = f", {when.year}" if abs(days) > 182 else ""
+        day = {-1: "yesterday", 0: "today", 1: "tomorrow"}.get(days, f"{when:%A, %B} {when.day}{suffix}{year}")
+        return match[2].format(date_long_pretty=day, time=f"{when:%I:%M %p}".lstrip("0"))
 
-    text = re.sub(r"<!date\^(\d+)\^([^|]*)\|[^>]*>", format_date, text)
+    return re.sub(r"<!date\^(\d+)\^([^|]*)\|[^>]*>", format_date, text)
+
+
+def _render_mrkdwn(text: str, now: datetime) -> str:
+    """Convert Slack mrkdwn, which is already HTML-escaped, to HTML."""
+    text = format_slack_dates(text, now)
     text = re.sub(r"<(?:https[^|]*\|([^>]*)|(@[^>]*))>", r"<a>\1\2</a>", text)
     return re.sub(r"\*([^*\n]+)\*", r"<b>\1</b>", text).replace("\n", "<br>")
 
@@ -153,14 +164,7 @@ def _render_discord_component(component: Json, now: datetime) -> str:
 def _render_markdown(line: str, now: datetime) -> str:
     def format_date(match: re.Match[str]) -> str:
         when = datetime.fromtimestamp(int(match[1]), UTC)
-        if match[2] == "f":
-            return f"{when.day} {when:%B %Y %H:%M}"
-        if match[2] != "R":
-            return f"{when:%A}, {when.day} {when:%B %Y %H:%M}"
-        hours = round((when - now).total_seconds() / 3600)
-        duration = f"{abs(hours)} hours" if abs(hours) < 36 else f"{round(abs(hours) / 24)} days"
-        duration = duration if hours else f"{abs(when - now).seconds // 60} minutes"
-        return f"in {duration}" if when >= now else f"{duration} ago"
+        return {"F": f"{when:%A}, {when.day} {when:%B %Y %H:%M}", "t": f"{when:%H:%M}"}[match[2]]
 
     tag = {"###": "h3", "-#": "small"}.get(line.partition(" ")[0], "p")
     text = re.sub(r"<t:(\d+):(\w)>", format_date, line if tag == "p" else line.partition(" ")[2])
