@@ -34,6 +34,7 @@ class BallotAudit(AuditKind):
     CAST_BY_PROXY = "ballot.cast_by_proxy"
     WITHDRAWN = "ballot.withdrawn"
     VOIDED = "ballot.voided"
+    ANSWER_DELETED = "ballot.answer_deleted"
 
 
 class CharterAudit(AuditKind):

@@ -139,5 +139,8 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
     ),
     BallotAudit.CAST_BY_PROXY: OrdinaryAct(Text("Vote cast by proxy")),
     BallotAudit.WITHDRAWN: OrdinaryAct(Text("Vote withdrawn"), visibility=AuditVisibility.ANONYMOUS),
+    BallotAudit.ANSWER_DELETED: PrivilegedAct(
+        Text("Answer deleted"), lambda n: Plural("{n} answer deleted", "{n} answers deleted", n=n), only_on_others=True
+    ),
     BallotAudit.VOIDED: OrdinaryAct(Text("Vote voided"), visibility=AuditVisibility.ANONYMOUS),
 }

@@ -15,6 +15,7 @@ ABSTAIN: Final = "abstain"
 AGREE: Final = "agree"
 STAND_ASIDE: Final = "stand-aside"
 OBJECT: Final = "object"
+ANSWER: Final = "answer"
 CAN_LIVE_WITH: Final = "live"
 """The rough consensus response "I can live with it" (RFC 7282, section 2)."""
 
@@ -65,6 +66,8 @@ class VotingMethod(StrEnum):
     """Yes, no or abstain, with a threshold in each house, as in the GNSO Council."""
     AVAILABILITY = "availability"
     """A scheduling poll that shows who can attend at each time, and for how many it falls at night."""
+    ANSWERS = "answers"
+    """A question that members answer in words, which are the reason on their ballot. It decides nothing."""
     COMMENTS = "comments"
     """A public comment period, open to non-members. There is no vote."""
     SIGNATURES = "signatures"
@@ -190,6 +193,12 @@ _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
         fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), secrecy=SecrecyPolicy.NEVER
     ),
     VotingMethod.AVAILABILITY: MethodTraits(BallotType.RATINGS, secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
+    VotingMethod.ANSWERS: MethodTraits(
+        fixed_choices=(ANSWER, ABSTAIN),
+        choices_in_favor=(ANSWER,),
+        secrecy=SecrecyPolicy.NEVER,
+        is_decided_by_count=False,
+    ),
     VotingMethod.COMMENTS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
     VotingMethod.NOMINATIONS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
     VotingMethod.SIGNATURES: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),

@@ -19,6 +19,7 @@ from bot.rendering.truncation import truncate_text
 from commands.community.account.commands import ShowInbox
 from commands.community.groups.commands import ShowGroup
 from commands.integrations.email_replies.commands import SubmitEmailReplyFromWeb
+from commands.polls.commands.answers import AnswerQuestion
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.options import list_custom_options
 from commands.polls.domain.time_slots import is_time_slot
@@ -192,6 +193,21 @@ def render_unclear_vote_response(poll: Poll, text: str) -> Reply:
         )
     message = join_lines(wrote, Text("Your vote has not been counted yet."))
     return _render_form_prompt(Text("Confirm your vote"), message, Text("Read and vote"), poll, text=text)
+
+
+def render_answer_prompt(poll: Poll, text: str) -> Reply:
+    """Offer to post a reply as an answer. It may have a signature or be automatic, so its author checks it first."""
+    subject = Text("Your reply was not posted: {question}", question=poll.question)
+    if poll.state != PollStatus.OPEN:
+        return _render_response(subject, Text("This question no longer takes answers."), Text("Read all"), poll)
+    button = button_for(
+        Text("Check and post"), partial(AnswerQuestion, poll=poll, text=text.strip()), poll.group_id, open_form=True
+    )
+    message = Text(
+        "Replies by email are not read as answers. You can post yours on the web page until {closes}.",
+        closes=ShortDateTime(poll.closes_at),
+    )
+    return Reply.from_parts(Heading(subject), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE)
 
 
 def render_confirm_other_sender_prompt(poll: Poll, text: str, choice: str, sender: str) -> Reply:

@@ -34,6 +34,7 @@ METHOD_LABELS: Final = {
     VotingMethod.CONSENT: Text("Consent"),
     VotingMethod.RANKED: Text("Ranked choice"),
     VotingMethod.AVAILABILITY: Text("Find a time"),
+    VotingMethod.ANSWERS: Text("Written answers"),
     VotingMethod.APPROVAL: Text("Multiple choice"),
     VotingMethod.SCORE: Text("Scores"),
     VotingMethod.DOTS: Text("Dot voting"),
@@ -72,7 +73,7 @@ def format_non_binding_hint(limits: CharterLimits, method: VotingMethod) -> Text
     """Say that the rules let no poll by this method lead to a decision, or return None if they do."""
     rules = limits.find_rules(method)
     can_decide = rules is not None and (limits.policy.is_binding or not rules.can_be_informal)
-    return None if can_decide else Text("Non-binding under your rules.")
+    return None if can_decide or method is VotingMethod.ANSWERS else Text("Non-binding under your rules.")
 
 
 def customize_menu_item(ctx: Context, item: NewMenuItem) -> NewMenuItem | None:

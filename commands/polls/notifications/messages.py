@@ -48,7 +48,10 @@ def render_poll_card(context: MessageContext[UnitOfWork]) -> MessageContent | No
 def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: GroupProfile) -> MessageContent | None:
     details = build_poll_details(context.tx, poll, group)
     if details.is_posting_undone or (
-        poll.is_check_in and details.has_ended and poll_series.find_next_poll_key(context.tx, poll.id)
+        poll.is_check_in
+        and details.has_ended
+        and not details.latest_answers
+        and poll_series.find_next_poll_key(context.tx, poll.id)
     ):
         return None  # None deletes the card.
     if context.address.is_mailing_list:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bot.domain.schemas import Filters
 from bot.framework.resources import Mutation, Query
+from commands.polls.commands.answers import AnswerQuestion, DeleteAnswer
 from commands.polls.commands.closing import CancelPoll, ChoosePollTime, ClosePoll, ReopenPoll
 from commands.polls.commands.editing import (
     AddPollOption,
@@ -16,7 +17,7 @@ from commands.polls.commands.editing import (
     StartPoll,
 )
 from commands.polls.commands.managing import BreakTie, ReassignPoll, RecuseFromPoll, RemindVoters
-from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
+from commands.polls.commands.opening import AskQuestion, OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.commands.recording import RecordDecision
 from commands.polls.commands.viewing import ListPolls, ShowPoll
 from commands.polls.commands.voting import CastVote
@@ -53,6 +54,9 @@ RESOURCES = (
     Mutation("polls/{poll}/reschedule", ReschedulePoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/start", StartPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/tiebreak", BreakTie, returns="polls/{poll}"),
+    Mutation("questions", AskQuestion, returns="polls/{poll}"),
+    Mutation("polls/{poll}/answers", AnswerQuestion, returns="polls/{poll}"),
+    Mutation("polls/{poll}/answers/remove", DeleteAnswer, returns="polls/{poll}"),
     Mutation("records", RecordDecision, returns="polls/{poll}"),
     Mutation("calls", OpenConsensusOrPublicCall, returns="polls/{poll}"),
 )

@@ -19,7 +19,7 @@ def schedule_closing_jobs(ctx: Context, poll: Poll, closes_at: datetime) -> None
     jobs = [(CLOSE_POLL_JOB, closes_at)]
     if has_automatic_reminder(poll) and not poll.is_open_call:  # In a call to the public, no votes are missing.
         jobs.append((PLAN_REMINDERS_JOB, max(ctx.now, closes_at - MAX_REMINDER_LEAD_TIME)))
-    if poll.is_proposal and not poll.is_open_call:
+    if poll.collects_answers or (poll.is_proposal and not poll.is_open_call):
         jobs.append((PLAN_REMINDERS_JOB, ctx.now))
     elif not poll.is_open_call:  # The others see the card.
         delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)

@@ -17,6 +17,8 @@ DRAFT_NOTICE = Text("Draft. Voting has not started.")
 
 def format_opening(poll: Poll) -> LazyText:
     """Say when a scheduled poll opens, or that it is a draft."""
+    if poll.collects_answers:
+        return Text("It will be asked {opens}.", opens=ShortDateTime(poll.opens_at))
     return DRAFT_NOTICE if poll.is_draft else Text("Voting opens {opens}.", opens=ShortDateTime(poll.opens_at))
 
 

@@ -36,6 +36,8 @@ def make_answer_buttons(poll: Poll) -> tuple[Button, ...]:
         Nothing unless the ballot is a single choice. A secret ballot has none either, because mail filters and
         proxies log the links that people open.
     """
+    if poll.collects_answers:
+        return (labels.make_vote_button(poll, Text("Answer")),)
     rules = poll.rules
     if poll.visibility == VoteVisibility.SECRET or poll.item_count or rules.method in BALLOT_FORM_PROMPTS:
         return ()

@@ -70,6 +70,8 @@ def render_inline_controls(poll: Poll) -> ButtonRow | Select:
 
 def render_vote_controls(poll: Poll) -> ButtonRow | Select:
     """Render a button for each choice, a select menu, or the buttons that open a ballot form."""
+    if poll.collects_answers:
+        return ButtonRow(labels.make_response_buttons(poll))
     if poll.item_count:
         return ButtonRow(items.make_item_vote_buttons(poll))
     choices = list_choices(poll.rules, poll.options)

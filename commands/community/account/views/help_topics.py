@@ -30,6 +30,7 @@ class HelpRow:
     """Further titles and examples, which need the same permission and share the button."""
 
 
+_COLLECT_ANSWERS = Text("Collect answers"), Text('/ask "Any topics?"')
 OVERVIEW_ROWS = (
     (
         HelpRow(
@@ -40,10 +41,15 @@ OVERVIEW_ROWS = (
             other_ways=(
                 (Text("Find consensus"), Text('/consensus "Meet monthly?"')),
                 (Text("Record a decision"), Text('/agreed "Rent the hall" present:@Luz')),
+                _COLLECT_ANSWERS,
             ),
         ),
         HelpRow(
-            Text("Ask the group"), Text('/poll "Where?" Accra, Lima'), OpenPoll, button_for(Text("New…"), ShowNewMenu)
+            Text("Ask the group"),
+            Text('/poll "Where?" Accra, Lima'),
+            OpenPoll,
+            button_for(Text("New…"), ShowNewMenu),
+            other_ways=(_COLLECT_ANSWERS,),
         ),
         HelpRow(Text("Follow the polls"), "/poll list", ListPolls, button_for(Text("Polls"), ListPolls)),
     ),

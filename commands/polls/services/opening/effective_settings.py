@@ -14,7 +14,7 @@ from commands.polls.domain.counting.quorum import count_quorum
 from commands.polls.services.opening.start import plan_opening_of_prepared
 from commands.polls.services.opening.validation import PreparedPoll
 
-_METHODS_WITHOUT_QUORUM = OPEN_CALL_METHODS | {VotingMethod.AVAILABILITY}
+_METHODS_WITHOUT_QUORUM = OPEN_CALL_METHODS | {VotingMethod.AVAILABILITY, VotingMethod.ANSWERS}
 _NO_QUORUM_NOTICE = Text(
     "This quorum would have no effect, because this type of poll does not pass or fail. Remove it."
 )
