@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime, timedelta
 from difflib import get_close_matches
 from itertools import pairwise
 from typing import Final
@@ -134,6 +134,16 @@ def find_days_ago(phrase: str) -> int | None:
         if match := re.fullmatch(r"(\d{1,3}) (day|week)", terms):
             return int(match[1]) * (7 if match[2] == "week" else 1)
     return None
+
+
+def replace_past_day(phrase: str, today: date) -> str:
+    """Replace a leading "last monday" or "3 days ago" by its date. "Last monday of June" is left alone."""
+    match = re.match(r"(?i)(?:last \w+|\w+ \w+ ago)\b(?! of | in | every | each )", phrase)
+    if match is None:
+        return phrase
+    weekday = find_weekday(match[0])
+    days = find_days_ago(match[0]) if weekday is None else (today.weekday() - weekday - 1) % 7 + 1
+    return phrase if days is None else f"{today - timedelta(days=days)}{phrase[match.end() :]}"
 
 
 def is_time_only(phrase: str) -> bool:

@@ -7,6 +7,7 @@ from datetime import datetime
 from bot.dates.timezones import is_end_of_day, move_local_time
 from bot.errors import past_date_error
 from bot.framework.context import CommandContext
+from bot.framework.hooks import meeting_dates_hook
 from bot.ports.store import T
 
 
@@ -26,3 +27,10 @@ def resolve_due_date(ctx: CommandContext[T], field: str, requested: datetime, ti
         return requested
     due = move_local_time(requested, ctx.locale.timezone, timezone)
     return due if due > ctx.now else requested
+
+
+def find_next_meeting_start(ctx: CommandContext[T]) -> datetime | None:
+    """Return the start of the group's next meeting that has not begun."""
+    get_dates = ctx.registry.find_hook(meeting_dates_hook)
+    starts = get_dates(ctx.tx, ctx.group, ctx.now) if get_dates and ctx.membership_or_none else {}
+    return min(starts, default=None)

@@ -12,6 +12,7 @@ from typing import Final
 from bot.contracts.arguments import LIST_SEPARATORS
 from bot.dates.durations import is_duration
 from bot.dates.predicates import (
+    ARBITRARY_REFERENCE_TIME,
     START_DATE_PREPOSITIONS,
     find_days_ago,
     find_weekday,
@@ -19,6 +20,7 @@ from bot.dates.predicates import (
     is_date,
     is_date_or_recurrence,
     is_recurrence,
+    replace_past_day,
     split_date_alternatives,
 )
 from bot.dates.rescheduling import is_reschedule_phrase
@@ -35,6 +37,7 @@ SELF_KEYWORDS: Final = make_keyword_set("me myself")
 MAX_WORDS_PER_VALUE: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
 NAME_SEPARATOR_PATTERN: Final = r"[,，、،|\n]| (?:{and}|&) "
+NEXT_MEETING_PATTERN: Final = re.compile(r"(?i)(?:(?:by|before|until) )?(?:the |our )?next (?:meeting|call)")
 _AND: Final = make_keyword_set("and &")
 _MENTION: Final = re.compile(r"@[^\s,;?!:'’]+|<[@!][^\s>]+>")
 CHANNEL_MENTION_PATTERN: Final = re.compile(r"#(?![0-9]+$)[\w.-]+|<#[0-9]+>")
@@ -160,6 +163,13 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
     return bool(
         is_date(phrase)
         or (kind.is_past and (find_weekday(phrase) is not None or find_days_ago(phrase) is not None))
+        or (kind.allow_past and parse_time_range(replace_past_day(phrase, ARBITRARY_REFERENCE_TIME.date())))
+        # Without a name or "by", the words belong to the text: "Plan the next meeting".
+        or (
+            kind.allow_next_meeting
+            and (is_named or phrase.startswith("by "))
+            and NEXT_MEETING_PATTERN.fullmatch(phrase)
+        )
         or (kind.rescheduled_attribute and is_reschedule_phrase(phrase))
         or (kind.multiple and split_time_list(phrase))
         or ((kind.duration or kind.allow_recurrence) and is_recurrence(phrase))

@@ -16,7 +16,7 @@ from bot.dates import (
     InvalidDateError,
 )
 from bot.dates.durations import is_duration, to_grammar_terms_per_language
-from bot.dates.predicates import is_date, is_recurrence, is_time_only, split_series_phrase
+from bot.dates.predicates import is_date, is_recurrence, is_time_only, replace_past_day, split_series_phrase
 from bot.dates.recurrence import (
     UnknownRecurrenceError,
     find_first_occurrence,
@@ -29,7 +29,7 @@ from bot.dates.rrule import MONDAY_TO_FRIDAY, Frequency, RRule
 from bot.dates.series import Series
 from bot.dates.series_phrase import join_series_phrase, parse_series_phrase
 from bot.dates.time_ranges import TimeRange, parse_time_range
-from bot.dates.timezones import get_timezone
+from bot.dates.timezones import get_timezone, to_local_date
 from bot.errors import (
     CommandError,
     ParseError,
@@ -117,6 +117,8 @@ def parse_schedules(
     Raises:
         ArgumentConversionError: A time or a duration is invalid or ambiguous.
     """
+    if kind.allow_past:
+        text = replace_past_day(text, to_local_date(ctx.now, ctx.locale.timezone))
     times = (kind.multiple and split_time_list(text)) or (text,)
     schedules = list[ParsedSchedule]()
     for index, phrase in enumerate(times):
@@ -139,7 +141,13 @@ def parse_schedules(
             schedules.append(ParsedSchedule(unchanged or ctx.now, has_time=True, text=start, duration_minutes=minutes))
             continue
         try:
-            schedule = parse_schedule(ctx, start, ctx.group.timezone, getattr(entity, "series", None))
+            schedule = parse_schedule(
+                ctx,
+                start,
+                ctx.group.timezone,
+                getattr(entity, "series", None),
+                allow_past=kind.allow_past and len(times) == 1,
+            )
             schedules.append(replace(schedule, duration_minutes=minutes))
         except CommandError as error:  # Each button keeps the duration and the other times.
             before = times[:index]
@@ -165,10 +173,13 @@ def _find_unchanged_start(ctx: CommandContext[T], text: str, current: datetime |
     return None
 
 
-def parse_schedule(ctx: CommandContext[T], text: str, timezone: str, current: Series | None = None) -> ParsedSchedule:
+def parse_schedule(
+    ctx: CommandContext[T], text: str, timezone: str, current: Series | None = None, *, allow_past: bool = False
+) -> ParsedSchedule:
     """Parse a future time or a series. A series follows the clock of `timezone`.
 
     If the text edits the series `current`, whatever it does not mention is kept.
+    With `allow_past`, the time may have passed, and a recent date without a year is not moved to the next one.
 
     Raises:
         CommandError: The text is not understood, is ambiguous, or denotes a time in the past or too far ahead.
@@ -184,11 +195,9 @@ def parse_schedule(ctx: CommandContext[T], text: str, timezone: str, current: Se
             raise _make_unparsed_error() from error
         return _parse_recurring(ctx, text, timezone, current)
     if due <= now:
-        raise (
-            _ask_once_or_monthly(text, timezone, now)
-            or _ask_time_today(text, locale, now)
-            or past_date_error("when", due)
-        )
+        prompt = _ask_once_or_monthly(text, timezone, now) or _ask_time_today(text, locale, now)
+        if prompt or not allow_past or now - due > MAX_SCHEDULE_TIME_AHEAD:
+            raise prompt or past_date_error("when", due)
     if compile_localized_pattern(_OF_MONTH).search(text) and (prompt := _ask_once_or_monthly(text, timezone, now)):
         raise prompt
     if due - now > MAX_SCHEDULE_TIME_AHEAD:
@@ -204,6 +213,8 @@ def parse_schedule(ctx: CommandContext[T], text: str, timezone: str, current: Se
         due - now > ASK_IF_NEXT_YEAR_THRESHOLD
         and (passed := parse_instant(text, locale, now - JUST_PASSED_DATE_LOOKBACK, DayBoundary.START)) < now
     ):
+        if allow_past:
+            return ParsedSchedule(passed, has_time_of_day(text, locale, now, due), text)
         question, suggestions = make_next_year_prompt(passed, due)
         raise invalid_argument_error("when", question, *suggestions)
     return ParsedSchedule(due, has_time_of_day(text, locale, now, due), text)

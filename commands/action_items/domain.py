@@ -156,6 +156,15 @@ class ActionItemAssigning(Event):
 
 
 @frozen
+class ActionItemRaised(Event):
+    """The event that a new action item comes from a meeting, or from the record of one of its decisions."""
+
+    item: ActionItem
+    meeting: str
+    """The meeting's key or short id."""
+
+
+@frozen
 class ActionItemEnding(Event):
     """The event that an open action item is about to be completed or cancelled."""
 

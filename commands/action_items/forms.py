@@ -11,7 +11,8 @@ from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.dates.timezones import local_to_utc
 from bot.framework.calls import by_number
 from bot.framework.form_limits import MAX_FORM_FIELDS
-from bot.i18n import StakeholderName, Text, to_text, verbatim_text
+from bot.i18n import ShortDay, StakeholderName, Text, to_text, verbatim_text
+from bot.parse.due_dates import find_next_meeting_start
 from commands.action_items import selectors
 from commands.action_items.commands import NOBODY, AddActionItem, EditActionItem
 from commands.action_items.domain import WEEK
@@ -63,6 +64,8 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
             case _:
                 return field
 
+    if starts_at := find_next_meeting_start(ctx):  # A date picker cannot take the words "next meeting".
+        form = form.update_field("due", hint=Text("The next meeting is on {day}.", day=ShortDay(starts_at)))
     assignees = arguments.get("who", arguments["action"].assignees if "action" in arguments else ())
     if form.is_full and len(assignees) < 2:  # A full form is drawn again when they change.
         form = form.remove_fields("each")

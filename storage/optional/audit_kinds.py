@@ -33,6 +33,7 @@ class MeetingAudit(AuditKind):
     """Entries about meetings."""
 
     SCHEDULED = "meeting.scheduled"
+    RECORDED = "meeting.recorded"
     EDITED = "meeting.edited"
     CANCELLED = "meeting.cancelled"
     AGENDA_ITEM_ADDED = "meeting.agenda_item_added"
@@ -49,6 +50,7 @@ class MeetingAudit(AuditKind):
     NOTE_ADDED = "meeting.note_added"
     NOTE_REMOVED = "meeting.note_removed"
     NOTE_RESTORED = "meeting.note_restored"
+    ACTION_ITEM_ADDED = "meeting.action_item_added"
     CONFIRMED = "meeting.confirmed"
     ADJOURNED = "meeting.adjourned"
     MINUTES_APPROVED = "meeting.minutes_approved"

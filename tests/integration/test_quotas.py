@@ -96,7 +96,7 @@ async def test_group_is_limited_to_a_hundred_open_polls(world: World) -> None:
 async def test_action_items_assigned_to_others_are_limited_per_day(world: World) -> None:
     _, ben, *_ = await create_group(world)
     hal = await admit_newcomer(world)
-    for actor, limit in ((ben, 10), (hal, 3)):
+    for actor, limit in ((ben, 30), (hal, 10)):
         for _ in range(limit):
             await actor.send('/action "Brew" @ana friday')
         rejected = await actor.send('/action "Brew" @ana friday', expect="refusal")

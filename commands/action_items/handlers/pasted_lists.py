@@ -18,7 +18,7 @@ from bot.framework.steps import BATCH_SIZE, StepRunner, StepsRequired
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Plural, Text
-from commands.action_items import forms, selectors
+from commands.action_items import forms, permissions, selectors
 from commands.action_items.commands import ImportActionItems
 from commands.action_items.domain import PastedItem
 from commands.action_items.services import importing, lifecycle
@@ -27,9 +27,10 @@ from commands.action_items.views import cards
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from storage.action_items import ActionItemStatus
+from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-router = CommandRouter()
+router = CommandRouter(Poll)
 
 
 @frozen
@@ -51,7 +52,11 @@ def undo_import(ctx: Context, saved: ImportedItems) -> Reply:
     )
 
 
-@router.command(undo=undo_import, customize_form=forms.customize_import_form)
+@router.command(
+    undo=undo_import,
+    customize_form=forms.customize_import_form,
+    guards={"poll": permissions.require_poll_allows_follow_up},
+)
 def import_action_items(ctx: Context, command: ImportActionItems) -> Reply:
     """Preview a list of action items, or add them all once it is confirmed.
 
@@ -71,6 +76,7 @@ async def _import_in_steps(command: ImportActionItems, steps: StepRunner[UnitOfW
     lines = await steps.read(lambda ctx: importing.plan_import(ctx, pasted))
     if not command.confirmed:
         return lambda ctx: _make_preview(ctx, command, pasted, lines)
+    lines = [replace(line, arguments=_format_origin(command) | line.arguments) for line in lines]
     keys: list[str] = []
     for start in range(0, len(lines), BATCH_SIZE):
         try:
@@ -83,6 +89,12 @@ async def _import_in_steps(command: ImportActionItems, steps: StepRunner[UnitOfW
             )
             raise CommandError(text, error.code) from error
     return lambda ctx: _finish_import(ctx, lines, keys)
+
+
+def _format_origin(command: ImportActionItems) -> dict[str, str]:
+    """Return the arguments that link the items of a list to its record or meeting."""
+    origin = {"poll": ENTITY_KEY_PREFIX + command.poll.key if command.poll else "", "meeting": command.meeting}
+    return {name: value for name, value in origin.items() if value}
 
 
 def _finish_import(ctx: Context, lines: list[PastedItem], keys: list[str]) -> Reply:
@@ -107,6 +119,7 @@ def _make_preview(
     ctx = replace(ctx, request=replace(ctx.request, draft_key=""))  # Each button needs its own draft.
     signature = get_signature(ImportActionItems)
     arguments = {
+        **_format_origin(command),
         "items": command.items,
         "earlier_columns": pasted.format_answers(),
         GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}",

@@ -24,6 +24,7 @@ from commands.action_items.commands import AddActionItem, AssignedMembers, EditA
 from commands.action_items.domain import (
     ActionItemAssigning,
     ActionItemEnding,
+    ActionItemRaised,
     ActionItemReopening,
     ItemChange,
     ItemSnapshot,
@@ -89,6 +90,8 @@ def add_item(
     )
     action_items.set_audience(item, command.who.audience if command.who else Audience(frozenset(assignees)))
     _save_new_item(ctx, item, assignees)
+    if meeting := command.meeting or (command.poll and command.poll.meeting_short_id):
+        ctx.emit_event(ActionItemRaised(item, meeting))
     return item
 
 

@@ -37,6 +37,7 @@ from bot.i18n import (
     ShortDateTime,
     ShortDay,
     Text,
+    TextArg,
     join_and,
     verbatim_text,
 )
@@ -128,7 +129,7 @@ def format_item_summary(item: ActionItem) -> LazyText:
     return Text("“{text}” was cancelled on {day}.", text=text, day=ShortDay(item.ended_at))
 
 
-def describe_task(text: str, names: str, due: ShortDateTime | ShortDay | None) -> LazyText:
+def describe_task(text: str, names: TextArg, due: ShortDateTime | ShortDay | None) -> LazyText:
     """Say who has to do what, and by when."""
     if not names and due is None:
         return Text("“{text}” is unassigned and has no due date.", text=text)

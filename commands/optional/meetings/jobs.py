@@ -6,16 +6,17 @@ from bot.domain.members import GroupStatus
 from commands.common.context import Context
 from commands.optional.meetings import notifications
 from commands.optional.meetings.domain import timing
-from commands.optional.meetings.services import minutes, proceedings, scheduling
+from commands.optional.meetings.services import proceedings, scheduling
 from storage.account import delivery_log
 from storage.members import people
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
 
 def run_due_meeting_transition(ctx: Context, meeting: Meeting) -> None:
-    """Announce, begin or adjourn a meeting, or approve its minutes, whichever is due.
+    """Announce, begin or adjourn a meeting, whichever is due.
 
     Nothing happens if no step is due or the group is closed. After downtime, the missed steps run in order.
+    Versions before 0.3.0 also stored this job for ended meetings, which have no further step.
     """
     tx = ctx.tx
     people.lock_group_and_refresh(tx, meeting.group_id, meeting)
@@ -28,10 +29,8 @@ def run_due_meeting_transition(ctx: Context, meeting: Meeting) -> None:
             scheduling.announce_meeting_if_due(ctx, meeting)
         case MeetingStatus.PLANNED:
             proceedings.begin_meeting(ctx, group, meeting)
-        case MeetingStatus.RUNNING:
-            proceedings.adjourn_meeting(ctx, meeting)
         case _:
-            minutes.approve_minutes(ctx, group, meeting)
+            proceedings.adjourn_meeting(ctx, meeting)
 
 
 def send_meeting_reminders(ctx: Context, meeting: Meeting) -> None:

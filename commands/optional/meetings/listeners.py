@@ -15,15 +15,18 @@ from bot.framework.events import (
 from bot.framework.series import format_ended_by_holiday
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Text
+from commands.action_items.domain import ActionItemRaised
 from commands.common.context import Context
 from commands.optional.meetings import notifications
 from commands.optional.meetings.domain import timing
 from commands.optional.meetings.selectors.details import describe_meeting
-from commands.optional.meetings.selectors.meetings import find_time_to_schedule, get_meeting_details
+from commands.optional.meetings.selectors.meetings import find_time_to_schedule, get_meeting, get_meeting_details
 from commands.optional.meetings.services import cancellation, rescheduling, scheduling
 from commands.polls.domain.events import TimeChoiceUndone
+from storage import audit
 from storage.engine import outbox
 from storage.groups import groups
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
 
@@ -113,6 +116,18 @@ def post_cards_to_new_channel(ctx: Context, event: ChannelAdded) -> None:
     for meeting in meetings.list_upcoming(ctx.tx, ctx.group.id, timing.MAX_PLANNED_MEETINGS):
         if meeting.is_agenda_posted:
             outbox.enqueue_card(ctx.tx, meetings.MEETING_CARD_KIND, meeting.key, event.channel_address, ctx.now)
+
+
+def add_action_item_to_minutes(ctx: Context, event: ActionItemRaised) -> None:
+    """Add an action item to the draft minutes of an ended meeting. One in progress minutes everything anyway.
+
+    Raises:
+        CommandError: The group has no such meeting.
+    """
+    meeting = get_meeting(ctx, event.meeting, is_key=meetings.find_by_key(ctx.tx, event.meeting) is not None)
+    if meeting.state == MeetingStatus.ENDED and meeting.approved_at is None:
+        audit.log_event(ctx, MeetingAudit.ACTION_ITEM_ADDED, meeting, {"action": event.item.short_id})
+        meetings.refresh_card(ctx.tx, meeting)
 
 
 def render_meeting_after_action_item(ctx: Context, meeting_key: str) -> tuple[Block, ...]:

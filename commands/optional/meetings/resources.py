@@ -101,6 +101,7 @@ def _describe_planned(ctx: Context, meeting: Meeting) -> dict[str, object]:
     buttons = view.list_buttons(
         can_manage=permissions.can_manage_meeting(ctx, meeting),
         can_remove=agenda.can_change_agenda_items(ctx, meeting, entries),
+        can_reuse=bool(agenda.list_reusable_titles(ctx.tx, meeting)),
     )
     actions = list_allowed_actions(ctx, buttons)
     return fields | {
@@ -160,9 +161,17 @@ def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
     view = compile_visible_minutes(ctx, meeting)
     _, *parts, last = view.list_sections()
     sections = [*(_make_section(ctx, part) for part in parts), _make_section(ctx, last, Text("Attendance"))]
+    corrections = [_make_section(ctx, part) for part in view.list_correction_sections()]
     minutes = schemas.Minutes(
+        status_label=ctx.localize(view.format_status()),
+        parts=[
+            schemas.MinutesPart(title=ctx.localize(title), summary=ctx.localize(state), action=action)
+            for title, state, button in view.list_parts()
+            if meeting.approved_at is None
+            for action in list_allowed_actions(ctx, [button])
+        ],
         summary=ctx.localize(last if view.is_empty else view.format_summary()),
-        sections=[] if view.is_empty else sections,
+        sections=corrections if view.is_empty else sections + corrections,
         text=ctx.localize(view.format_full_text()),
     )
     return {"minutes": minutes, "actions": list_allowed_actions(ctx, details.list_correction_buttons(ctx, view))}
@@ -277,5 +286,6 @@ RESOURCES = (
     Mutation("meetings/{meeting}/floor", commands.GiveFloor, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/order", commands.RaisePointOfOrder, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/speak", commands.RequestToSpeak, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/approve", commands.ApproveMinutes, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/notes/remove", commands.StrikeMinuteNote, returns="meetings/{meeting}"),
 )

@@ -4,6 +4,7 @@ from datetime import datetime
 from typing import ClassVar, NamedTuple
 
 import sqlalchemy as sa
+from sqlalchemy.orm import aliased
 from sqlmodel import Field, col, select
 
 from bot.i18n import Text
@@ -107,15 +108,30 @@ def list_for_meeting(session: Session, meeting_id: int) -> list[AgendaItem]:
 
 
 def list_carried_over(session: Session, group_id: int) -> list[AgendaItem]:
-    """List up to 50 items that members added to ended or cancelled meetings and that were never taken up."""
-    has_ended = col(Meeting.state).in_([MeetingStatus.ENDED, MeetingStatus.CANCELLED])
+    """List up to 50 items that members added and that were never taken up, for the next meeting to begin.
+
+    They come from cancelled meetings, and from ended ones whose chair moved beyond the first item.
+    """
+    other = aliased(AgendaItem)
+    later = aliased(Meeting)
+    was_followed = sa.exists().where(
+        col(other.meeting_id) == Meeting.id, col(other.position) > 1, col(other.taken_up_at).is_not(None)
+    )
+    was_continued = sa.exists().where(
+        col(later.group_id) == group_id,
+        col(later.began_seq) > col(Meeting.ended_seq),
+        col(later.began_at) >= later.planned_at,  # A meeting that is entered afterwards takes no items over.
+    )
+    leaves_items = (col(Meeting.state) == MeetingStatus.CANCELLED) | (
+        (col(Meeting.state) == MeetingStatus.ENDED) & was_followed & ~was_continued
+    )
     is_untaken = (
         col(AgendaItem.group_id) == group_id,
         col(AgendaItem.author_number).is_not(None),
         col(AgendaItem.taken_up_at).is_(None),
     )
     query = select(AgendaItem).join(Meeting, col(Meeting.id) == AgendaItem.meeting_id)
-    statement = query.where(*is_untaken, has_ended).order_by(col(AgendaItem.id)).limit(50)
+    statement = query.where(*is_untaken, leaves_items).order_by(col(AgendaItem.id)).limit(50)
     return list(session.exec(statement))
 
 

@@ -1,9 +1,14 @@
 """Approved minutes. Names and contributions are replaced by placeholders, so that they can still be erased."""
 
-from sqlmodel import Field
+import json
 
+from sqlmodel import Field, select
+
+from bot.ids import ParticipantNumber
+from storage import audit
 from storage.db.base import Model, RetainedText
 from storage.db.session import Session
+from storage.groups.tables import Membership
 
 
 class ApprovedMinutes(Model, table=True):
@@ -25,3 +30,23 @@ def add_minutes(session: Session, meeting_id: int, text: str, public_text: str) 
 def find_minutes(session: Session, meeting_id: int) -> ApprovedMinutes | None:
     """Return a meeting's approved minutes, or None if they are not approved yet or were empty."""
     return session.get(ApprovedMinutes, meeting_id)
+
+
+def find_legacy_name(session: Session, approval: audit.AuditEntry, began_seq: int, number: int) -> str | None:
+    """Return the name behind a placeholder of versions 0.1.0 and 0.2.0, or None if it is erased or uncertain.
+
+    If a name was logged between the meeting's start and the approval, they stored the number of that audit
+    entry. Otherwise they stored the participant's number, under the same label.
+    """
+    group_id = approval.group_id
+    name = audit.get_participant_name(session, group_id, ParticipantNumber(number))
+    entries = audit.list_entries_by_number(session, group_id, [number]) if began_seq < number < approval.seq else []
+    if not any("name" in json.loads(entry.body).get("personal", ()) for entry in entries):
+        return name or None
+    values = audit.iter_personal_values(session, group_id, began_seq)
+    logged = {value.seq: value.value for value in values if value.field == "name" and value.seq < approval.seq}
+    joined = select(Membership.id).where(
+        Membership.group_id == group_id, Membership.number == number, Membership.joined_at <= approval.created_at
+    )
+    may_be_participant = name not in logged.values() and session.exec(joined).first() is not None
+    return None if may_be_participant else logged.get(number)

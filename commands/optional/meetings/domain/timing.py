@@ -18,8 +18,6 @@ FINAL_REMINDER_LEAD_TIME: Final = timedelta(minutes=10)
 """How long before the start the card is reposted with the link."""
 AUTO_ADJOURNMENT_DELAY: Final = timedelta(minutes=30)
 """How long after its planned end a meeting is adjourned automatically."""
-MINUTES_CORRECTION_PERIOD: Final = timedelta(days=14)
-"""How long the minutes can be corrected, unless the next meeting begins earlier."""
 
 
 def find_next_series_start(meeting: Meeting, group: GroupProfile, after: datetime) -> datetime | None:
@@ -50,13 +48,11 @@ def find_auto_adjournment_time(meeting: Meeting) -> datetime | None:
 
 
 def find_next_status_transition_time(meeting: Meeting) -> datetime | None:
-    """Return when the meeting is next announced, begun, adjourned or approved, or None if never."""
+    """Return when the meeting is next announced, begun or adjourned, or None if never."""
     match meeting.state:
         case MeetingStatus.PLANNED:
             return meeting.starts_at if meeting.is_agenda_posted else meeting.starts_at - ANNOUNCEMENT_LEAD_TIME
         case MeetingStatus.RUNNING:
             return find_auto_adjournment_time(meeting)
-        case MeetingStatus.ENDED if meeting.ended_at is not None and meeting.approved_at is None:
-            return meeting.ended_at + MINUTES_CORRECTION_PERIOD
         case _:
             return None

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from bot.blocks import StatusLine
+from dataclasses import replace
+
 from bot.contracts.interactions import Reply
 from bot.errors import FormRequired
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change
-from bot.i18n import Text, verbatim_text
+from bot.i18n import Bold, Plural, Text, verbatim_text
 from commands.common.context import Context
 from commands.optional.meetings import commands, forms, permissions
+from commands.optional.meetings.selectors.meetings import get_meeting
 from commands.optional.meetings.services import agenda
 from commands.optional.meetings.services.agenda import RemovedAgendaItem
 from commands.optional.meetings.views import cards
@@ -18,11 +20,28 @@ from storage.optional.meetings.meetings import Meeting
 router = CommandRouter(Meeting)
 
 
-@router.command(guards={"meeting": permissions.require_can_add_item}, is_implied_target=permissions.is_in_session)
-def add_agenda_item(ctx: Context, command: commands.AddAgendaItem) -> Reply:
-    """Add an item to the agenda."""
-    agenda.add_agenda_item(ctx, command)
-    return Reply((StatusLine(Text("Added to the agenda:"), verbatim_text(command.text)),))
+def undo_add_items(ctx: Context, saved: agenda.AddedAgendaItems) -> Reply:
+    """Undo the addition of agenda items."""
+    agenda.undo_added_items(ctx, get_meeting(ctx, saved.meeting_key, is_key=True), saved)
+    return Reply.from_text(Plural("{n} item was removed.", "{n} items were removed.", n=len(saved.text_seqs)))
+
+
+@router.command(
+    guards={"meeting": permissions.require_can_add_item},
+    is_implied_target=permissions.is_in_session,
+    customize_form=forms.prefill_last_agenda,
+    undo=undo_add_items,
+)
+def add_agenda_items(ctx: Context, command: commands.AddAgendaItem) -> Reply:
+    """Add items to the agenda. Undo is offered until the meeting begins, when the agenda is numbered."""
+    meeting = command.meeting
+    added = agenda.add_agenda_items(ctx, command)
+    title = Bold(cards.format_meeting_title(meeting, ctx.group.name))
+    return Reply.from_text(
+        Plural("{n} item added to {title}.", "{n} items added to {title}.", n=len(added.text_seqs), title=title),
+        *(() if meeting.began_at else make_undo_buttons(ctx, commands.AddAgendaItem, added)),
+        replace(cards.make_details_button(meeting), label=Text("View agenda")),
+    )
 
 
 @router.command(

@@ -6,27 +6,52 @@ from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
+from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.optional.meetings import permissions
+from commands.optional.meetings import forms, permissions
 from commands.optional.meetings.commands import SendApologies, SendRsvp
+from commands.optional.meetings.selectors.meetings import get_meeting
 from commands.optional.meetings.services import attendance
-from commands.optional.meetings.views import cards, confirmations
+from commands.optional.meetings.views import cards, confirmations, minutes_text
 from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
 
 router = CommandRouter(Meeting)
 
 
-@router.command(guards={"meeting": permissions.require_minutes_editable}, is_implied_target=permissions.is_in_session)
+def undo_attendance_list(ctx: Context, saved: attendance.AttendanceChange) -> Reply:
+    """Undo a list of attendees or apologies."""
+    attendance.undo_list(ctx, get_meeting(ctx, saved.meeting_key, is_key=True), saved)
+    return Reply.from_text(Text("The attendance list has been restored."))
+
+
+@router.command(
+    guards={"meeting": permissions.require_minutes_editable},
+    is_implied_target=permissions.is_in_session,
+    customize_form=forms.customize_attendance_form,
+    undo=undo_attendance_list,
+)
 def record_rsvp_or_attendance(ctx: Context, command: SendRsvp) -> Reply:
     """Record an RSVP before the meeting, or presence or absence once it has begun."""
     meeting = command.meeting
     response = command.answer
     if meeting.state == MeetingStatus.PLANNED and response is RsvpResponse.PRESENT:
         raise CommandError(Text("This meeting has not started yet."))
-    attendance.validate_guest_names(command.who)
-    replies = [_record_response(ctx, meeting, response, who) for who in command.who or (None,)]
-    return Reply(tuple(block for reply in replies for block in reply.blocks))
+    if meeting.began_at and response is RsvpResponse.ATTENDING:
+        raise CommandError(
+            Text("This meeting has already started. If you are attending or have attended, mark yourself as present."),
+            buttons=cards.make_mark_present_buttons(meeting),
+        )
+    persons = attendance.list_named_people(ctx, command)
+    attendance.validate_guest_names(persons)
+    if len(persons) < 2 and not command.complete:
+        return _record_response(ctx, meeting, response, next(iter(persons), None))
+    names, unchanged, change = attendance.record_list(ctx, command, persons)
+    next_steps = minutes_text.make_write_up_buttons(meeting)[1:] if meeting.ended_at else ()
+    buttons = (*make_undo_buttons(ctx, SendRsvp, change), *next_steps)
+    return confirmations.render_attendance_saved(
+        response, names, unchanged, buttons, public=ctx.group.public_from is not None
+    )
 
 
 @router.command(
@@ -44,11 +69,6 @@ def _record_response(ctx: Context, meeting: Meeting, response: RsvpResponse, who
     if meeting.state == MeetingStatus.PLANNED:
         attendance.record_rsvp(ctx, meeting, participant, response)
         return Reply(confirmations.render_rsvp_saved(meeting, response, name))
-    if response is RsvpResponse.ATTENDING:
-        raise CommandError(
-            Text("This meeting has already started. If you are attending or have attended, mark yourself as present."),
-            buttons=cards.make_mark_present_buttons(meeting),
-        )
     if response is RsvpResponse.APOLOGIES:
         is_excused = attendance.mark_absent(ctx, meeting, participant, name)
         return Reply(

@@ -1,9 +1,10 @@
-"""The commands that add and strike notes in the minutes."""
+"""The commands that add and strike notes, and approve the minutes."""
 
 from __future__ import annotations
 
 from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
+from bot.i18n import Text
 from commands.common.context import Context
 from commands.optional.meetings import commands, forms, permissions
 from commands.optional.meetings.selectors import in_session
@@ -16,7 +17,7 @@ router = CommandRouter(Meeting)
 
 @router.command(guards={"meeting": permissions.require_can_add_note}, is_implied_target=permissions.is_in_session)
 def add_note(ctx: Context, command: commands.AddMinuteNote) -> Reply:
-    """Add a note to the minutes, optionally replacing another. After adjournment it is a correction."""
+    """Add a note to the minutes, optionally replacing another. After approval it is a correction."""
     meeting = command.meeting
     number, replaced = minutes.add_note(ctx, command)
     blocks = minutes_text.render_note_added(meeting, number, command.text)
@@ -38,3 +39,10 @@ def strike_or_restore_note(ctx: Context, command: commands.StrikeMinuteNote) -> 
     if command.restore:
         return Reply.from_text(minutes_text.format_note(command.note, note, is_correction=False))
     return Reply(minutes_text.render_note_struck(command.meeting, command.note, note, can_undo=not ctx.is_undo))
+
+
+@router.command(guards={"meeting": permissions.require_draft_minutes})
+def approve_minutes(ctx: Context, command: commands.ApproveMinutes) -> Reply:
+    """Mark a meeting's minutes as approved, in the caller's name."""
+    minutes.approve_minutes(ctx, command.meeting)
+    return Reply.from_text(Text("Minutes marked as approved."), minutes_text.make_read_minutes_button(command.meeting))

@@ -7,9 +7,10 @@ from dataclasses import replace
 from bot.blocks import Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.errors import FormRequired
+from bot.framework import drafts
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
-from bot.framework.signature import NEEDS_REVIEW_FLAG
+from bot.framework.signature import GROUP_PARAM, NEEDS_REVIEW_FLAG, SKIP_CONFIRMATION_PARAM, get_signature
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from commands.common.context import Context
@@ -47,6 +48,8 @@ def schedule_meeting(ctx: Context, command: commands.ScheduleMeeting) -> Reply:
     if len(command.when) > 1 and len(times := start_times.list_scheduling_poll_options(ctx, command.when)) > 1:
         reply = start_times.open_scheduling_poll(ctx, command, times, notifications.find_permitted_event_address(ctx))
         return reply.followed_by(notifications.render_no_event_notice(ctx))
+    if command.when[0].due_at < ctx.now:
+        return _add_past_meeting(ctx, command)
     meeting = scheduling.schedule_meeting(ctx, command)
     person_ids = memberships.list_active_person_ids(ctx.tx, ctx.group.id) if meeting.starts_at > ctx.now else []
     planned = forecast.make_forecast(ctx, person_ids, policies.MEETING, deadline=meeting.starts_at)
@@ -55,6 +58,24 @@ def schedule_meeting(ctx: Context, command: commands.ScheduleMeeting) -> Reply:
         notifications.render_no_event_notice(ctx),
     )
     return confirmations.render_scheduled(meeting, ctx.group, forecast.address_to_group(ctx, planned), warnings)
+
+
+def _add_past_meeting(ctx: Context, command: commands.ScheduleMeeting) -> Reply:
+    """Add a meeting that has taken place. Ask first, because its date may be a mistake."""
+    scheduling.validate_past_meeting(ctx, command)
+    if command.confirmed:
+        return confirmations.render_past_meeting_added(scheduling.schedule_meeting(ctx, command), ctx.group.name)
+    starts_at = command.when[0].due_at
+    arguments = {
+        "when": starts_at.isoformat(),
+        "about": command.about_,
+        "link": command.link,
+        "duration": str(command.duration),
+        GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}",
+        SKIP_CONFIRMATION_PARAM: f"{ENTITY_KEY_PREFIX}yes",
+    }
+    key = drafts.save_draft(ctx, get_signature(commands.ScheduleMeeting), arguments)
+    return confirmations.render_past_meeting_question(command.about_, starts_at, key)
 
 
 def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Reply:

@@ -179,3 +179,18 @@ def can_change_agenda_items(ctx: Context, meeting: Meeting, entries: Sequence[Ag
     if not authors or ctx.membership_or_none is None:
         return False
     return ctx.membership.participant_number in authors or permissions.can_manage_meeting(ctx, meeting)
+
+
+def list_reusable_titles(tx: UnitOfWork, meeting: Meeting) -> list[str]:
+    """List what members put on the last agenda of a meeting's series, and have not put on this one."""
+    past = meetings.list_past(tx, meeting.group_id, timing.MAX_PLANNED_MEETINGS) if meeting.series else []
+    for earlier in past:
+        is_same_series = earlier.series and (earlier.series == meeting.series or earlier.title == meeting.title)
+        items = agenda_items.list_for_meeting(tx, earlier.id) if is_same_series else []
+        if titles := [item.author_text for item in items if item.author_text]:
+            current = (
+                *agenda_items.list_for_meeting(tx, meeting.id),
+                *agenda_items.list_carried_over(tx, meeting.group_id),
+            )
+            return [title for title in titles if all(item.text != title for item in current)]
+    return []

@@ -76,17 +76,20 @@ def _render_meeting(ctx: Context, meeting: Meeting, section: MinutesFormat | Non
     can_manage = permissions.can_manage_meeting(ctx, meeting)
     can_remove = agenda.can_change_agenda_items(ctx, meeting, entries)
     blocks = agenda.make_agenda_view(tx, group, meeting, entries).render_details(
-        is_member=is_member, can_manage=can_manage, can_remove=can_remove
+        is_member=is_member,
+        can_manage=can_manage,
+        can_remove=can_remove,
+        can_reuse=bool(agenda.list_reusable_titles(tx, meeting)),
     )
     return Reply(blocks, modal_title=MODAL_TITLE)
 
 
 def list_correction_buttons(ctx: Context, minutes: MinutesView) -> Sequence[Button]:
-    """List the caller's buttons for correcting unapproved minutes, and for saying that the meeting was not held."""
+    """List the caller's buttons for changing the minutes, and for saying that the meeting was not held."""
     meeting = minutes.meeting
     can_cancel = permissions.can_manage_meeting(ctx, meeting) and not has_proceedings(ctx.tx, minutes)
     cancel = (cards.make_cancel_button(meeting),) if can_cancel else ()
-    if ctx.membership_or_none is None or meeting.approved_at is not None:
+    if ctx.membership_or_none is None:
         return cancel
     was_present = any(
         attendee.participant_number == ctx.membership.participant_number for attendee in minutes.attendees

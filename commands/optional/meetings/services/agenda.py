@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from typing import Final
 
@@ -11,9 +12,10 @@ from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
+from bot.parse.values import format_too_long
 from commands.common.context import Context
 from commands.optional.meetings import permissions
-from commands.optional.meetings.commands import AddAgendaItem, EditAgendaItem, RemoveAgendaItem
+from commands.optional.meetings.commands import MAX_AGENDA_ITEM_LENGTH, AddAgendaItem, EditAgendaItem, RemoveAgendaItem
 from commands.optional.meetings.selectors import agenda
 from commands.optional.meetings.views import cards
 from storage import audit
@@ -27,17 +29,53 @@ from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
 MAX_AGENDA_ITEMS: Final = 25
 """The number of items that members can add to one meeting."""
+_MARKER: Final = re.compile(r"^(?:[-–—•·▪◦●○*+]|#+|\(?\d{1,2}(?:\.\d+)*[.)]|\(?[a-z][.)]) ")
+_IMPLIED_ROW: Final = re.compile(r"(?i)\W*(?:agenda|aob|any other business|)\W*")
+"""The rows of a pasted agenda that every agenda has anyway, and those without words."""
 
 
-def add_agenda_item(ctx: Context, command: AddAgendaItem) -> None:
-    """Add an item to the agenda.
+@frozen
+class AddedAgendaItems:
+    """The items that Undo removes, by the audit entries of their texts."""
+
+    meeting_key: str
+    text_seqs: list[int]
+
+
+def add_agenda_items(ctx: Context, command: AddAgendaItem) -> AddedAgendaItems:
+    """Add an item for each row of a text. Rows that the agenda already has are skipped, unless all are."""
+    rows = [" ".join(row.split()) for row in command.text.split("\n" if "\n" in command.text else "|")]
+    if len(rows) > 1:
+        rows = [title for row in rows if not _IMPLIED_ROW.fullmatch(title := _MARKER.sub("", row))]
+    if not rows:
+        raise invalid_argument_error("text", Text("Enter at least one agenda item."))
+    items = agenda_items.list_for_meeting(ctx.tx, command.meeting.id)
+    known = {item.text.casefold() for item in items}
+    titles = {row.casefold(): row for row in rows if row.casefold() not in known}.values()
+    for title in titles or rows:
+        _validate_new_item(items, title, len(titles))
+    return AddedAgendaItems(command.meeting.key, [_add_item(ctx, command, title) for title in titles])
+
+
+def undo_added_items(ctx: Context, meeting: Meeting, saved: AddedAgendaItems) -> None:
+    """Remove the items that one command added, unless one has been reworded or removed, or the meeting has begun."""
+    items = [item for item in agenda_items.list_for_meeting(ctx.tx, meeting.id) if item.text_seq in saved.text_seqs]
+    if meeting.state != MeetingStatus.PLANNED or len(items) < len(saved.text_seqs):
+        raise undo_conflict_error()
+    for item in items:
+        audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_REMOVED, meeting, _make_audit_facts(ctx, item))
+        ctx.tx.delete(item)
+    _refresh_cards(ctx, meeting)
+
+
+def _add_item(ctx: Context, command: AddAgendaItem, title: str) -> int:
+    """Add an item to the agenda, and return the number of its audit entry.
 
     During the meeting it goes before any other business, unless that has already been taken up.
     """
     tx = ctx.tx
     meeting = command.meeting
     items = agenda_items.list_for_meeting(tx, meeting.id)
-    _validate_new_item(items, command.text)
     position = 0
     other_business = next((item for item in items if item.is_other_business), None)
     if other_business is not None and other_business.taken_up_at is not None:
@@ -46,7 +84,7 @@ def add_agenda_item(ctx: Context, command: AddAgendaItem) -> None:
     elif other_business is not None:
         position = other_business.position
         other_business.position = position + 1
-    seq = audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_ADDED, meeting, text=command.text)
+    seq = audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_ADDED, meeting, text=title)
     tx.add(
         AgendaItem(
             group_id=meeting.group_id,
@@ -58,6 +96,7 @@ def add_agenda_item(ctx: Context, command: AddAgendaItem) -> None:
         )
     )
     _refresh_cards(ctx, meeting)
+    return seq
 
 
 def edit_agenda_item(ctx: Context, command: EditAgendaItem) -> None:
@@ -152,14 +191,17 @@ def restore_agenda_item(ctx: Context, saved: RemovedAgendaItem) -> None:
     change_notices.retract_change_notice(ctx.tx, meeting.group_id, saved.seq, ctx.now)
 
 
-def _validate_new_item(items: Sequence[AgendaItem], text: str) -> None:
-    """Check that the agenda is not full and has no item with the same text."""
-    if sum(item.author_number is not None for item in items) >= MAX_AGENDA_ITEMS:
-        raise CommandError(
+def _validate_new_item(items: Sequence[AgendaItem], text: str, new_count: int = 1) -> None:
+    """Check that a title is short and new, and that the agenda has room for `new_count` more."""
+    if len(text) > MAX_AGENDA_ITEM_LENGTH:
+        raise invalid_argument_error("text", format_too_long(text, MAX_AGENDA_ITEM_LENGTH))
+    if sum(item.author_number is not None for item in items) + new_count > MAX_AGENDA_ITEMS:
+        raise invalid_argument_error(
+            "text",
             Text(
-                "The agenda has reached the limit of {maximum} items. Schedule another meeting for further items.",
+                "An agenda has a limit of {maximum} items. Schedule another meeting for further items.",
                 maximum=MAX_AGENDA_ITEMS,
-            )
+            ),
         )
     if any(item.text.casefold() == text.casefold() for item in items):
         raise invalid_argument_error("text", Text("“{topic}” is already on the agenda.", topic=text))

@@ -6,19 +6,21 @@ Attendance is never inferred from a vote.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Final
 
-from bot.errors import invalid_argument_error, permission_denied_error
+from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.framework.params import PersonRef
 from bot.framework.permissions import membership_required_error
 from bot.framework.quotas import DailyQuota, require_remaining_quota
+from bot.frozen import frozen
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from bot.parse.matchers import SELF_KEYWORDS
 from commands.common.context import Context
 from commands.optional.meetings import permissions
-from commands.optional.meetings.commands import MAX_GUEST_NAME_LENGTH, RequestToSpeak
-from commands.optional.meetings.views import cards
+from commands.optional.meetings.commands import MAX_GUEST_NAME_LENGTH, RequestToSpeak, SendRsvp
+from commands.polls.selectors.records import EVERYBODY_KEYWORDS
 from storage import audit
 from storage.account import delivery_log
 from storage.db.normalize import normalize_name
@@ -72,7 +74,7 @@ def mark_absent(ctx: Context, meeting: Meeting, participant: ParticipantNumber, 
     before = ctx.tx.get(Attendance, (meeting.id, participant))
     caller = _resolve_caller(ctx)
     if before is None or before.arrived_at is None:
-        if ctx.is_undo or (name and not permissions.can_chair_meeting(ctx, meeting)):
+        if ctx.is_undo:
             return False
         marked_by = before.marked_by_number if before else None
         meetings.set_attendance(ctx.tx, meeting, participant, RsvpResponse.APOLOGIES, None, marked_by)
@@ -86,26 +88,108 @@ def mark_absent(ctx: Context, meeting: Meeting, participant: ParticipantNumber, 
     return False
 
 
+AttendanceValues = tuple[RsvpResponse | None, datetime | None, ParticipantNumber | None]
+"""A participant's response, when they arrived, and who said so."""
+
+
+@frozen
+class AttendanceChange:
+    """What Undo needs to reverse a list: the entries that it changed."""
+
+    meeting_key: str
+    before: dict[ParticipantNumber, AttendanceValues | None]
+    after: dict[ParticipantNumber, AttendanceValues]
+
+
+def _load_values(ctx: Context, meeting: Meeting) -> dict[ParticipantNumber, AttendanceValues]:
+    rows = meetings.list_attendance(ctx.tx, meeting.id)
+    return {row.participant_number: (row.rsvp, row.arrived_at, row.marked_by_number) for row in rows}
+
+
+def list_named_people(ctx: Context, command: SendRsvp) -> list[PersonRef]:
+    """List the people whom a command names, with the active members in place of "all"."""
+    given = (*command.who, *command.others)
+    named = [who for who in given if who.membership_id or who.name.casefold().lstrip("@") not in EVERYBODY_KEYWORDS]
+    members = memberships.list_current(ctx.tx, ctx.group.id) if len(named) < len(given) else ()
+    return [*(PersonRef(member.name, membership_id=member.id) for member in members if member.is_active), *named]
+
+
+def record_list(
+    ctx: Context, command: SendRsvp, persons: Sequence[PersonRef]
+) -> tuple[list[str], list[str], AttendanceChange]:
+    """Record one response for several people. A complete list also marks everybody else as absent.
+
+    Returns:
+        The names that were recorded, the names whose entry the caller may not change, and the state for Undo.
+    """
+    meeting = command.meeting
+    before = _load_values(ctx, meeting)
+    distinct = {who.membership_id or normalize_name(who.name): who for who in persons}
+    listed = dict(get_or_add_attendee(ctx, meeting, who) for who in distinct.values())
+    responses = {
+        number: RsvpResponse.APOLOGIES
+        for number, (_, arrived_at, _) in before.items()
+        if arrived_at and command.complete
+    }
+    responses |= dict.fromkeys(listed, command.answer)
+    refused = [number for number, response in responses.items() if not _try_response(ctx, meeting, number, response)]
+    after = {number: values for number, values in _load_values(ctx, meeting).items() if values != before.get(number)}
+    names = audit.get_participant_names(ctx.tx, meeting.group_id)
+    return (
+        [names[number] for number in listed if number not in refused],
+        [names[number] for number in refused],
+        AttendanceChange(meeting.key, {number: before.get(number) for number in after}, after),
+    )
+
+
+def _try_response(ctx: Context, meeting: Meeting, participant: ParticipantNumber, response: RsvpResponse) -> bool:
+    """Record a response for somebody, or return False if the caller may not override their entry."""
+    if response is RsvpResponse.PRESENT:
+        return mark_present(ctx, meeting, participant)
+    if meeting.state == MeetingStatus.PLANNED:
+        record_rsvp(ctx, meeting, participant, response)
+        return True
+    try:
+        mark_absent(ctx, meeting, participant, "")
+    except CommandError:
+        return False
+    return True
+
+
+def undo_list(ctx: Context, meeting: Meeting, saved: AttendanceChange) -> None:
+    """Restore the entries that a list changed, except those that somebody has changed since."""
+    permissions.require_minutes_editable(ctx, meeting)
+    for number, values in _load_values(ctx, meeting).items():
+        if values != saved.after.get(number):
+            continue
+        rsvp, arrived_at, marked_by = saved.before[number] or (None, None, None)
+        meetings.set_attendance(ctx.tx, meeting, number, rsvp, arrived_at, marked_by)
+        if meeting.began_at:
+            kind = MeetingAudit.ATTENDED if arrived_at else MeetingAudit.MISSED
+            audit.log_event(ctx, kind, meeting, member_facts={"participant": number})
+        elif saved.before[number] is None:  # A blank response would announce a change of the meeting.
+            ctx.tx.delete(ctx.tx.get_one(Attendance, (meeting.id, number)))
+    delivery_log.schedule_participant_notification_planning(ctx.tx, meeting.group_id, [*saved.after], ctx.now)
+
+
 def get_or_add_attendee(ctx: Context, meeting: Meeting, who: PersonRef | None) -> tuple[ParticipantNumber, str]:
     """Return the participant number of the person named, and their name unless it is the caller.
 
     An unknown person is added as a guest, so that nobody needs an account to be heard.
-    So is a caller who is in the channel but not a member. Only facilitators and those who are present may
-    name others.
+    So is a caller who is in the channel but not a member. Only members may name others.
     """
     if who is None or _is_caller(who):
         return _resolve_caller(ctx), ""
     tx = ctx.tx
     mention = who.account
     name = who.name.removeprefix("@").strip()
-    attendees = meetings.list_attendance(tx, meeting.id)
-    _require_can_name_others(ctx, meeting, attendees)
+    _require_can_name_others(ctx, meeting)
     membership = memberships.find_member(tx, who.membership_id) if who.membership_id else None
     if membership:
         return membership.participant_number, membership.name
     matches = (
         attendee
-        for attendee in attendees
+        for attendee in meetings.list_attendance(tx, meeting.id)
         if name == f"#{attendee.participant_number}"
         or normalize_name(attendee.participant.name) == normalize_name(name)
     )
@@ -139,21 +223,13 @@ def _resolve_caller(ctx: Context) -> ParticipantNumber:
     return before.participant_number if before else memberships.add_guest(ctx.tx, ctx.group.id, person, name, ctx.now)
 
 
-def _require_can_name_others(ctx: Context, meeting: Meeting, attendees: list[Attendance]) -> None:
-    """Check that the caller is a facilitator, or is present at the meeting."""
-    membership = ctx.membership_or_none
-    if membership is not None and membership.can_facilitate:
-        return
-    if meeting.state == MeetingStatus.PLANNED:
+def _require_can_name_others(ctx: Context, meeting: Meeting) -> None:
+    """Check that the caller is a member and, before the meeting, a facilitator."""
+    if ctx.membership_or_none is None:
+        raise permission_denied_error(Text("Only members can do this."))
+    if meeting.state == MeetingStatus.PLANNED and not ctx.membership.can_facilitate:
         raise permission_denied_error(
             Text("Only facilitators can confirm attendance or send apologies on behalf of others.")
-        )
-    if membership is None or not any(
-        attendee.participant_number == membership.participant_number and attendee.arrived_at for attendee in attendees
-    ):
-        raise permission_denied_error(
-            Text("Mark yourself as present before recording attendance for others."),
-            *cards.make_mark_present_buttons(meeting),
         )
 
 

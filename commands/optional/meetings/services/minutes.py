@@ -13,7 +13,6 @@ from bot.blocks import Paragraph
 from bot.contracts.interactions import Reply
 from bot.dates.timezones import to_local_date
 from bot.domain import audit_chain
-from bot.domain.members import GroupProfile
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
 from bot.framework import visibility
 from bot.i18n import LazyText, LongDate, ShortDateTime, ShortDay, Text, TextArg, map_text_args
@@ -23,7 +22,6 @@ from commands.common.context import Context
 from commands.optional.meetings import permissions
 from commands.optional.meetings.commands import AddMinuteNote, StrikeMinuteNote
 from commands.optional.meetings.selectors import minutes
-from commands.optional.meetings.services import scheduling
 from storage import audit
 from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import agenda_items, meetings
@@ -36,14 +34,11 @@ from storage.session import UnitOfWork
 def add_note(ctx: Context, command: AddMinuteNote) -> tuple[int, MinuteNote | None]:
     """Add a note to the minutes, and return its number and the note that it replaces."""
     meeting = command.meeting
-    facts = {}
-    if command.item:
-        taken = [
-            item.position for item in agenda_items.list_for_meeting(ctx.tx, meeting.id) if item.taken_up_at is not None
-        ]
-        if command.item not in taken:
-            raise CommandError(Text("Agenda item {n} has not been discussed in this meeting.", n=command.item))
-        facts = {"topic": command.item}
+    if command.item > len(agenda_items.list_for_meeting(ctx.tx, meeting.id)):
+        raise invalid_argument_error(
+            "item", Text("The agenda has no item {n}. Choose another, or leave it out.", n=command.item)
+        )
+    facts = {"topic": command.item} if command.item else {}
     notes = minutes.list_meeting_notes(ctx.tx, meeting)
     number = len(notes) + 1
     if 0 < command.replaces < number and not command.item:
@@ -75,6 +70,8 @@ def strike_or_restore_note(ctx: Context, command: StrikeMinuteNote) -> MinuteNot
             "note", Text("Which note do you mean? Enter a number from 1 to {n}.", n=len(notes))
         )
     target = notes[number - 1]
+    if target.seq < minutes.get_approval_seq(tx, meeting):
+        permissions.require_minutes_editable(ctx, meeting)
     struck = minutes.get_strike_entries_by_note_seq(tx, meeting).get(target.seq)
     if (
         not permissions.can_chair_meeting(ctx, meeting)
@@ -96,42 +93,38 @@ def strike_or_restore_note(ctx: Context, command: StrikeMinuteNote) -> MinuteNot
     return target
 
 
-def approve_minutes(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
+def approve_minutes(ctx: Context, meeting: Meeting) -> None:
     """Approve and store a meeting's minutes, and add their hash to the audit log.
 
     If the public version differs, only members see the hash of theirs. Anyone could otherwise use it to
     find out by trial who sent apologies.
     """
     complete = minutes.compile_minutes(ctx.registry, ctx.tx, meeting)
-    if not complete.is_empty:
-        public = visibility.make_public_context(ctx, group)
-        is_public = group.public_from is not None and visibility.is_entity_visible(public, "meeting", meeting)
-        redacted = (
-            minutes.compile_visible_minutes(public, meeting) if is_public else replace(complete, excused_names=())
+    group = ctx.group
+    public = visibility.make_public_context(ctx, group)
+    is_public = group.public_from is not None and visibility.is_entity_visible(public, "meeting", meeting)
+    redacted = minutes.compile_visible_minutes(public, meeting) if is_public else replace(complete, excused_names=())
+    versions = [
+        replace(
+            version,
+            approved_sections=replace_short_dates_with_full_dates(version.list_sections()),
         )
-        versions = [
-            replace(
-                version,
-                approved_sections=replace_short_dates_with_full_dates(version.list_sections()),
-            )
-            for version in (complete, redacted)
-        ]
-        save_approved_minutes(ctx.tx, meeting, *(version.approved_sections for version in versions))
-        members_hash, public_hash = (
-            audit_chain.hash_entry(format_plain_text(version.format_full_text(), group.locale)) for version in versions
-        )
-        members = {"sha256": members_hash} if is_public and members_hash != public_hash else None
-        audit.log_event(
-            ctx,
-            MeetingAudit.MINUTES_APPROVED,
-            meeting,
-            {"sha256": public_hash if is_public else members_hash},
-            actor=None,
-            member_facts=members,
-        )
+        for version in (complete, redacted)
+    ]
+    save_approved_minutes(ctx.tx, meeting, *(version.approved_sections for version in versions))
+    members_hash, public_hash = (
+        audit_chain.hash_entry(format_plain_text(version.format_full_text(), group.locale)) for version in versions
+    )
+    members = {"sha256": members_hash} if is_public and members_hash != public_hash else None
+    audit.log_event(
+        ctx,
+        MeetingAudit.MINUTES_APPROVED,
+        meeting,
+        {"sha256": public_hash if is_public else members_hash},
+        member_facts=members,
+    )
     meeting.approved_at = ctx.now
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
-    scheduling.schedule_meeting_jobs(ctx, meeting)
 
 
 def replace_short_dates_with_full_dates(parts: Sequence[LazyText]) -> tuple[LazyText, ...]:
@@ -157,18 +150,21 @@ def save_approved_minutes(
 
     for part in parts:
         map_text_args(part, collect)
-    placeholders = {
-        name: f"{minutes.PLACEHOLDER_PREFIX}{minutes.NAME_PLACEHOLDER_FIELD} {number}"
-        for number, name in audit.get_participant_names(tx, meeting.group_id).items()
-        if name
-    }
+    placeholders = {}
     for item in agenda_items.list_for_meeting(tx, meeting.id):
         if item.text_seq:
             placeholders[item.text] = f"{minutes.PLACEHOLDER_PREFIX}text {item.text_seq}"
     assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
     for personal in audit.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
-        if personal.value in texts:
+        if personal.value in texts and personal.field != minutes.LEGACY_NAME_PLACEHOLDER_FIELD:
             placeholders[personal.value] = f"{minutes.PLACEHOLDER_PREFIX}{personal.field} {personal.seq}"
+    names = audit.get_participant_names(tx, meeting.group_id)
+    attendees = [row.participant_number for row in meetings.list_attendance(tx, meeting.id)]
+    placeholders |= {  # Of two namesakes, the one on the attendance list is meant.
+        names[number]: f"{minutes.PLACEHOLDER_PREFIX}{minutes.PARTICIPANT_PLACEHOLDER_FIELD} {number}"
+        for number in (*names, *attendees)
+        if names[number]
+    }
 
     def to_placeholder(arg: TextArg) -> TextArg:
         return placeholders.get(arg, arg) if isinstance(arg, str) else arg

@@ -12,7 +12,6 @@ from commands.optional.meetings.domain import timing
 from commands.optional.meetings.selectors import agenda, in_session
 from commands.optional.meetings.selectors.minutes import compile_minutes
 from commands.optional.meetings.services import attendance, scheduling
-from commands.optional.meetings.services.minutes import approve_minutes
 from storage import audit
 from storage.account import delivery_log
 from storage.members import memberships
@@ -26,13 +25,7 @@ MINUTES_EMAIL_DELAY = timedelta(minutes=10)
 
 
 def begin_meeting(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
-    """Begin a meeting, freeze its agenda, and approve the minutes of earlier meetings.
-
-    The earlier minutes are approved first, before the items that those meetings did not reach are carried over.
-    """
-    for earlier in meetings.list_past(ctx.tx, group.id, timing.MAX_PLANNED_MEETINGS):
-        if earlier.approved_at is None:
-            approve_minutes(ctx, group, earlier)
+    """Begin a meeting and freeze its agenda."""
     store_agenda_at_meeting_start(ctx, group, meeting)
     seq = audit.log_event(ctx, MeetingAudit.STARTED, meeting, actor=None)
     meeting.state = MeetingStatus.RUNNING
@@ -52,6 +45,8 @@ def store_agenda_at_meeting_start(ctx: Context, group: GroupProfile, meeting: Me
     for position, entry in enumerate(agenda.list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now), 1):
         if entry.stored_item is not None:
             row = entry.stored_item
+            if tx.get_one(Meeting, row.meeting_id).state == MeetingStatus.ENDED:  # Its minutes keep the original.
+                row = AgendaItem(**row.model_dump(exclude={"id"}))
         else:
             row = AgendaItem(
                 group_id=group.id,
@@ -93,9 +88,9 @@ def adjourn_meeting(ctx: Context, meeting: Meeting) -> None:
     meetings.mark_changed(tx, meeting, ctx.now)
     scheduling.schedule_meeting_jobs(ctx, meeting)
     minutes = compile_minutes(ctx.registry, tx, meeting)
-    if not minutes.is_chaired:  # Its items are carried over only if nothing at all was recorded.
+    if not minutes.is_chaired:  # Any of its items may have been discussed.
         for item in items:
-            item.taken_up_at = None if minutes.is_empty else item.taken_up_at or ctx.now
+            item.taken_up_at = item.taken_up_at or ctx.now
     if not minutes.is_empty:
         delivery_log.schedule_email_only_notification_planning(tx, meeting.group_id, ctx.now + MINUTES_EMAIL_DELAY)
     scheduling.schedule_next_in_series(ctx, meeting)

@@ -3,19 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Paragraph, Part, StatusLine, Tone
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Paragraph, Part, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile
+from bot.errors import ErrorCode
+from bot.framework.buttons import make_continue_button
 from bot.framework.calls import button_for, by_number, undo_buttons_for
 from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text
 from bot.ids import ParticipantNumber
-from bot.rendering.phrases import format_name_or_placeholder, join_sentences
+from bot.rendering.phrases import format_name_or_placeholder, join_sentences, join_with_overflow_count
 from commands.common.delivery.forecast import Forecast
 from commands.optional.meetings.commands import DEFAULT_DURATION_MINUTES, CancelMeeting, SendRsvp
-from commands.optional.meetings.views import cards
+from commands.optional.meetings.views import cards, minutes_text
 from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, RsvpResponse
+
+_MAX_NAMES = 20
 
 
 def render_scheduled(meeting: Meeting, group: GroupProfile, planned: Forecast, warnings: Part) -> Reply:
@@ -30,6 +35,61 @@ def render_scheduled(meeting: Meeting, group: GroupProfile, planned: Forecast, w
     undo = undo_buttons_for(partial(CancelMeeting, meeting=meeting, series=True), meeting.group_id)
     *lines, buttons = planned.confirm(line, (*undo, cards.make_edit_button(meeting)))
     return Reply.from_parts(lines, warnings, buttons, list_item=cards.render_list_item(meeting, group.name))
+
+
+def render_past_meeting_question(title: str, starts_at: datetime, draft_key: str) -> Reply:
+    """Ask whether a time that has passed is that of a meeting which took place."""
+    starts = ShortDateTime(starts_at)
+    question = Text("{starts} has passed. Add a meeting that took place then?", starts=starts)
+    if title:
+        question = Text(
+            "{starts} has passed. Add {title} as a meeting that took place?", starts=starts, title=Bold(title)
+        )
+    add = make_continue_button(Text("Add past meeting"), draft_key, style=ButtonStyle.PRIMARY)
+    return Reply((Paragraph(question), ButtonRow((add,))), ErrorCode.INCOMPLETE)
+
+
+def render_past_meeting_added(meeting: Meeting, group_name: str) -> Reply:
+    """Confirm a past meeting, with the buttons that write it up."""
+    undo = undo_buttons_for(partial(CancelMeeting, meeting=meeting), meeting.group_id)
+    return Reply.from_parts(
+        Text(
+            "{title} was added as {id}. Nobody was notified.",
+            title=Bold(cards.format_meeting_title(meeting, group_name)),
+            id=meeting.short_id,
+        ),
+        ButtonRow((*undo, *minutes_text.make_write_up_buttons(meeting))),
+        list_item=cards.render_list_item(meeting, group_name),
+    )
+
+
+def render_attendance_saved(
+    response: RsvpResponse, names: Sequence[str], unchanged: Sequence[str], buttons: Sequence[Button], *, public: bool
+) -> Reply:
+    """Confirm a list of attendees or apologies, and name those whose entry the caller could not change."""
+    labels = {
+        RsvpResponse.ATTENDING: Text("Attending:"),
+        RsvpResponse.APOLOGIES: Text("Apologies:"),
+        RsvpResponse.PRESENT: Text("Present:"),
+    }
+    warning = (
+        Text(
+            "Not changed, because they or somebody else recorded otherwise: {names}.",
+            names=join_with_overflow_count(unchanged, _MAX_NAMES),
+        )
+        if unchanged
+        else None
+    )
+    return Reply.from_parts(
+        Text("Attendance saved. The minutes are public.")
+        if public and response is RsvpResponse.PRESENT
+        else Text("Attendance saved."),
+        StatusLine(labels[response], Text("{names}.", names=join_with_overflow_count(names, _MAX_NAMES)))
+        if names
+        else None,
+        StatusLine(None, warning, Tone.WARNING) if warning else None,
+        ButtonRow(buttons),
+    )
 
 
 def format_edit(before: MeetingSnapshot, meeting: Meeting, group: GroupProfile) -> LazyText:

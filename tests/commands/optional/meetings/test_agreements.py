@@ -29,9 +29,7 @@ async def test_decision_is_recorded_the_day_after_its_meeting(world: World, line
     await ana.send(line)
     assert "3 of 4 present" in (await ana.send("/poll show P-1")).text
     minutes = (await ana.send("/meeting show M-1")).text
-    assert minutes.count("Rent the hall. Agreed on Tue 1 Dec, as recorded by ana.") == 2, (
-        "under Decisions, and under its item"
-    )
+    assert minutes.count("Rent the hall. Agreed on Tue 1 Dec, as recorded by ana.") == 1, "under Decisions only"
 
 
 async def test_released_button_for_a_consensus_call_records_a_decision(world: World) -> None:

@@ -64,10 +64,6 @@ async def test_speaker_queue_is_ordered_fairly_and_explains_why(world: World) ->
     await ana.send("/meet thursday 14:00")
     assert "No meeting is in progress." in (await ben.send("/meeting speak", expect="refusal")).text
     await world.advance_to(THURSDAY)
-    assert (
-        "Mark yourself as present before recording attendance for others."
-        in (await dan.send('/meeting speak who:"Mary"', expect="refusal")).text
-    )
     assert "You are next to speak." in (await ana.send("/meeting speak")).text
     await ben.click("Join speaker queue", on="M-1")
     assert "You are in the speaker queue." in (await dan.click("Join speaker queue", on="M-1")).text

@@ -66,7 +66,7 @@ async def test_w3c_working_group_call_produces_equivalent_minutes(world: World) 
     }
 
 
-async def test_gnso_council_minutes_are_approved_by_silence(world: World) -> None:
+async def test_gnso_council_minutes_are_approved_after_two_weeks(world: World) -> None:
     """Replay the GNSO Council meeting of 17 December 2009.
 
     The draft was circulated on the 22nd and, without comments, approved on the 31st, a week before the next
@@ -81,8 +81,8 @@ async def test_gnso_council_minutes_are_approved_by_silence(world: World) -> Non
     await chair.send("/meeting adjourn M-1")
     await world.advance_to(datetime(2026, 12, 31, 16, 0, tzinfo=UTC))
     assert "meeting.minutes_approved" not in await list_audit_kinds(world)
-    await world.advance(hours=2)
-    assert "Approved on Thu 31 Dec." in (await chair.send("/meeting show M-1")).text
+    await chair.send("/minutes approve M-1 confirmed:yes")
+    assert "Marked as approved by chair on Thu 31 Dec." in (await chair.send("/meeting show M-1")).text
     assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.minutes_approved"
 
     # Approved minutes no longer change, and the audit log holds their hash.

@@ -1,0 +1,60 @@
+"""Writing up a meeting in a real browser."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from playwright.async_api import expect
+
+from tests.support.scenarios.web_members import add_web_member, create_web_group
+from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.web.site import Site
+
+
+@pytest.mark.small
+async def test_ordinary_member_enters_yesterdays_meeting(site: Site, browser: Browser) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send("/group modules on:meetings")
+    async with browser.open_page(width=390) as page:
+
+        async def click(label: str) -> None:
+            scope = page.locator("dialog[open], body:not(:has(dialog[open])) main")
+            await scope.get_by_role("button", name=label, exact=True).click()
+            await expect(page.locator("[aria-busy]")).to_have_count(0)
+
+        for cookie in amina.http.cookie_jar:
+            await page.context.add_cookies([{"name": cookie.key, "value": cookie.value, "url": site.url}])
+        await page.goto(f"{site.url}/harmattan/meetings")
+        await click("New meeting")
+        await page.get_by_label("Date and time", exact=True).fill(
+            f"{site.world.now - timedelta(days=1):%Y-%m-%d}T15:00"
+        )
+        await page.get_by_label("Subject").fill("Steering call")
+        await click("Schedule meeting")
+        await click("Add past meeting")
+        await click("Edit attendance")
+        await page.get_by_label("Everybody").check()
+        await page.get_by_label("Anybody else").fill("Mary")
+        await click("Save")
+        for decision in ("Rent the hall", "Meet monthly"):
+            await click("Record decision")
+            await page.get_by_label("What was agreed?").fill(decision)
+            await click("Record decision")
+        await click("Add action items")
+        await page.get_by_role("textbox", name="Action items").fill(
+            "\n".join(f"ana to write part {letter}" for letter in "ABCDEF")
+        )
+        await click("Preview")
+        await click("Add all")
+        await click("Add notes")
+        await page.get_by_label("Note for the minutes").fill("The room was cold.")
+        await click("Add note")
+
+        minutes = await page.inner_text("#meeting")
+        for expected in ("2 of 2 members", "Mary", "Rent the hall", "Meet monthly", "The room was cold."):
+            assert expected in minutes
+        assert minutes.count("is assigned to") == 6
+        assert await measure_overflow(page) <= 0
+        assert not await list_accessibility_violations(page)

@@ -1,0 +1,170 @@
+"""A secretary prepares an agenda from a list, and writes a meeting up afterwards."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from sqlmodel import select
+
+from bot.contracts.interactions import Form
+from bot.errors import ErrorCode
+from commands.optional.meetings.services.scheduling import MEETING_STATUS_TRANSITION_JOB
+from storage.audit import PersonalValue
+from storage.optional.meetings.meetings import Meeting
+from storage.optional.meetings.minutes import ApprovedMinutes
+from storage.session import UnitOfWork
+from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
+
+pytestmark = pytest.mark.small
+
+THURSDAY = datetime(2026, 12, 3, 14, 0, tzinfo=UTC)
+PAST_MEETING = '/meet "Call" yesterday 15:00 confirmed:yes'
+
+
+@pytest.fixture
+async def members(world: World) -> list[Actor]:
+    ana, *others = await create_group(world)
+    await ana.send("/group modules on:meetings")
+    return [ana, *others]
+
+
+async def test_past_meeting_asks_once_and_notifies_nobody(world: World, members: list[Actor]) -> None:
+    ben = members[1]
+    for when, shown in (
+        ("yesterday 15:00", "Mon 30 Nov, 15:00"),
+        ("last tuesday 10:00-11:30", "Tue 24 Nov, 10:00"),
+        ("3 days ago at 9am", "Sat 28 Nov, 09:00"),
+        ("12 november 14:00", "Thu 12 Nov, 14:00"),
+    ):
+        assert f"{shown} has passed." in (await ben.send(f'/meet "Plenary" {when}', expect="prompt")).text
+        assert not (await ben.click("Add past meeting")).posts
+    await ben.click("Undo")
+    await ben.send('/meet "Plenary" yesterday 15:00', expect="refusal")
+    await ben.send('/meet "Plenary" yesterday 15:00, friday 10:00', expect="refusal")
+    assert len(await list_audit_facts(world, "meeting.recorded")) == 4
+    assert "Plenary" not in "".join((await world.advance(days=2)).list_dms("cleo"))
+
+
+async def test_only_a_facilitator_approves_and_corrections_follow_the_text(world: World, members: list[Actor]) -> None:
+    ana, ben, *_ = members
+    await ben.send(PAST_MEETING)
+    await ben.send('/minutes add M-1 "We want beds."')
+    await ana.send("/meet thursday 14:00")
+    await world.app.store.write(  # Version 0.2.0 stored this job to approve the minutes.
+        lambda tx: MEETING_STATUS_TRANSITION_JOB.schedule(tx, tx.get_one(Meeting, 1), world.now + timedelta(days=14))
+    )
+    await world.advance(days=15)
+    assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.note_added"
+    assert (await ben.send("/minutes approve M-1", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
+    await ana.send("/meeting show M-1")
+    await ana.click("Mark as approved", expect="prompt")
+    await ana.click("Mark as approved")
+    approved = (await ben.send("/meeting show M-1 text")).text
+    await ben.send('/minutes add M-1 "Tents, not beds."')
+    corrected = (await ben.send("/meeting show M-1 text")).text
+    assert corrected == f"{approved}\n\nCorrections\nCorrection 2 by ben, Wed 16 Dec: Tents, not beds."
+    await ben.send("/minutes remove M-1 1", expect="refusal")
+    await ben.send("/minutes remove M-1 2")
+    await ana.send("/minutes approve M-1 confirmed:yes", expect="refusal")
+
+
+@pytest.mark.parametrize(("guest_count", "expected"), [(0, "zoe"), (20, "Someone")])
+async def test_minutes_of_earlier_versions_show_no_wrong_name(
+    world: World, members: list[Actor], guest_count: int, expected: str
+) -> None:
+    """They stored Zoe under the number of an audit entry, which a guest or a later member may have too."""
+    ana = members[0]
+    await ana.send(PAST_MEETING)
+    await ana.send("/member add @zoe")
+    await ana.send('/action "Book the hall" @zoe meeting:M-1')
+    guests = "".join(f", Guest {n}" for n in range(guest_count))
+    await ana.send(f'/meeting rsvp M-1 present "ben{guests}"')
+    await ana.send("/minutes approve M-1 confirmed:yes")
+
+    def store_in_old_format(tx: UnitOfWork) -> None:
+        seq = tx.exec(select(PersonalValue.seq).where(PersonalValue.value == "zoe")).one()
+        stored = tx.exec(select(ApprovedMinutes)).one()
+        stored.text = stored.text.replace("participant 5", f"name {seq}").replace("participant ", "name ")
+
+    await world.app.store.write(store_in_old_format)
+    await world.advance(minutes=1)
+    await ana.send("/member add " + " ".join(f"@new{n}" for n in range(15)))
+    minutes = (await ana.send("/minutes")).text
+    assert f"assigned to {expected} and" in minutes
+    assert "ben ⟦recorded by ana⟧" in minutes
+
+
+async def test_attendance_takes_a_list_with_one_undo(members: list[Actor]) -> None:
+    _, ben, cleo, _ = members
+    await ben.send(PAST_MEETING)
+    await cleo.send("/meeting rsvp M-1 present")
+    for names in ("@ana @ben @cleo @dan", '"@ana @ben @dan"', '"ana, me, Mary and dan"', "who:all"):
+        assert (await ben.send(f"/meeting rsvp M-1 present {names}")).text.count("Undo") == 1
+        assert "4 of 4" in (await cleo.send("/minutes")).text, names
+        await ben.click("Undo")
+        assert "1 of 4" in (await cleo.send("/minutes")).text, names
+
+
+async def test_edited_attendance_keeps_what_members_said_themselves(world: World, members: list[Actor]) -> None:
+    _, ben, cleo, _ = members
+    await ben.send(PAST_MEETING)
+    await cleo.send("/meeting rsvp M-1 present")
+    await ben.send("/meeting rsvp M-1 present @ana @dan")
+    await ben.send("/minutes")
+    await ben.click("Edit attendance", expect="prompt")
+    assert isinstance(world.last_response, Form)
+    assert "recorded otherwise: cleo." in (await ben.submit_form(world.last_response, who="ana")).text
+    minutes = (await ben.send("/minutes")).text
+    assert [name for name in ("ana", "cleo", "dan") if f" {name}" in minutes] == ["ana", "cleo"]
+
+
+@pytest.mark.postgres
+async def test_agenda_is_pasted_carried_over_once_and_reused(world: World, members: list[Actor]) -> None:
+    ana, ben, *_ = members
+    await ana.send('/meet "Plenary" "every thursday 14:00"')
+    assert "3 items added" in (await ben.send("/agenda add M-1 Budget, part 2 | Venue | Survey 10 min")).text
+    await ben.click("Undo")
+    await ben.send("/agenda add M-1 Agenda:\n1. Apologies\n2. Action items\n - Venue\n3. AOB")
+    await world.advance_to(THURSDAY)
+    await ana.send("/agenda next")
+    await ana.send("/meeting adjourn")
+    await ben.send(PAST_MEETING)
+    assert "1. Venue" in (await ben.send("/agenda")).text
+    await ben.click("Reuse last agenda", expect="prompt")
+    assert isinstance(world.last_response, Form)
+    assert world.last_response.get_value("text") == "Apologies\nAction items"
+    await world.advance(days=7)
+    assert "not reached\n3. Venue" in (await ben.send("/meeting show M-1")).text
+    assert "Venue" in (await ben.send("/meeting show M-2")).text
+    await world.advance(days=1)
+    assert "Venue" not in (await ben.send("/agenda")).text
+
+
+async def test_list_from_a_record_is_linked_to_it_and_to_its_meeting(world: World, members: list[Actor]) -> None:
+    ben = members[1]
+    await ben.send(PAST_MEETING)
+    await ben.send('/agreed "Rent the hall" yesterday present:all')
+    await ben.click("Add action items", expect="prompt")
+    assert isinstance(world.last_response, Form)
+    await ben.submit_form(world.last_response, items="cleo to sign the lease\ndan to pay")
+    await ben.click("Add all")
+    assert [facts["poll"] for facts in await list_audit_facts(world, "action.added")] == ["P-1", "P-1"]
+    assert (await ben.send("/minutes")).text.count("Sign the lease") == 1
+
+
+async def test_action_items_can_be_due_at_the_next_meeting(world: World, members: list[Actor]) -> None:
+    ana = members[0]
+    assert "No meeting is scheduled." in (await ana.send('/action "Call" due:"next meeting"', expect="refusal")).text
+    await ana.send("/meet thursday 14:00")
+    await ana.send("/action import ben to plan the next meeting | cleo to print confirmed:yes")
+    assert "2 open action items have no date" in (await ana.send("/agenda")).text
+    assert "3 Dec" in (await ana.send("/action edit A-1 due:next meeting")).text
+    await ana.send('/action "Call" due:"next meeting"')
+    await ana.send('/action "Write" @ben by the next meeting')
+    await ana.submit_form(await ana.open_form("/action add workstream:x"), text="Read", due="Next meeting")
+    await ana.send("/action import ben to pay by the next meeting | dan to ask (due: next meeting) confirmed:yes")
+    added = await list_audit_facts(world, "action.added")
+    assert [str(facts.get("due"))[:10] for facts in added[2:]] == ["2026-12-03"] * 5
