@@ -20,6 +20,7 @@ from prompt_toolkit.validation import Validator
 from adapters.common.links.public_url import PublicUrlMonitor, get_listening_url, is_local_url
 from adapters.discord.platform import DiscordPlatform
 from adapters.slack.platform import SlackPlatform
+from adapters.web.views.guides import DOCS_DIR
 from bot.app import check
 from bot.app.bootstrap import get_command_signatures, make_web_and_email_platforms, render_platform_manifest
 from bot.ports.gateways import CheckResult
@@ -35,6 +36,7 @@ from storage.db.database import PRIVATE_FILE_MODE
 
 Check = Callable[[Settings], Coroutine[Any, Any, Sequence[CheckResult]]]
 
+ICON_PATH: Final = DOCS_DIR / "pictures" / "icon.png"
 _NOT_EMPTY: Final = Validator.from_callable(bool, "Enter an answer, or press Ctrl-C to stop.")
 _ANSWER_NAMES: Final = {
     "SLACK_APP_TOKEN": "the app-level token",
@@ -50,10 +52,12 @@ _SLACK_STEPS: Final = """
 1. Open https://api.slack.com/apps, and select Create New App, then From a manifest.
    Choose your workspace, paste the manifest above, and create the app.
 2. On Basic Information, under App-Level Tokens, generate a token with the scope connections:write.
+   Under Display Information, upload this file as the app icon: {icon}
 3. On Install App, install the app. That page then shows the Bot User OAuth Token.
 """
 _DISCORD_STEPS: Final = """
 1. Open https://discord.com/developers/applications, select New Application, and name it Convenor.
+   Under General Information, upload this file as the App Icon: {icon}
 2. Under Installation, set Install Link to None.
 3. Under Bot, switch off Public Bot, and select Reset Token.
 """
@@ -79,13 +83,17 @@ class _Setup:
             self.new_values["CONVENOR_SECRET_KEY"] = generate_key() + generate_key()
 
     def ask_slack(self) -> str:
-        print(render_platform_manifest("slack", self.settings, "socket"), _SLACK_STEPS, sep="\n")
+        print(
+            render_platform_manifest("slack", self.settings, "socket"),
+            _SLACK_STEPS.format(icon=_format_icon_path()),
+            sep="\n",
+        )
         self._add(_check_slack, SLACK_APP_TOKEN=lambda: prompt("App-level token (xapp-…): ", is_password=True).strip())
         self._add(_check_slack, SLACK_BOT_TOKEN=lambda: prompt("Bot token (xoxb-…): ", is_password=True).strip())
         return "enter /invite @Convenor in a channel, and select Create a group.\nOpen the first poll with /wg poll."
 
     def ask_discord(self) -> str:
-        print(_DISCORD_STEPS)
+        print(_DISCORD_STEPS.format(icon=_format_icon_path()))
         self._add(_check_discord, DISCORD_TOKEN=lambda: prompt("Token: ", is_password=True).strip())
         return (
             "open the invitation link above. Select Create a group on its greeting, or enter /manage.\n"
@@ -274,6 +282,11 @@ def _add_to_env_file(values: dict[str, str]) -> None:
 
 def _is_in_image() -> bool:
     return "CONVENOR_IMAGE" in os.environ  # The Dockerfile sets it.
+
+
+def _format_icon_path() -> str:
+    """Say where the operator finds the icon. Their browser cannot open a file inside the image."""
+    return "docs/pictures/icon.png in Convenor's source" if _is_in_image() else str(ICON_PATH)
 
 
 def _get_run_command(settings: Settings) -> str:

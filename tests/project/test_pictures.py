@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import struct
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
 
+from bot.app.init import ICON_PATH
 from scripts.docs import data_model
 from scripts.docs.pictures import canvas, languages, replies, slack, terminal, web
 from tests.support.web.browser import Browser, measure_overflow
@@ -34,6 +36,12 @@ def test_terminal_picture_has_alternative_text(play: Path) -> None:
     assert title.startswith("A terminal: ")
     described = [line.strip() for line in description.split("\n") if line.strip()]
     assert described == terminal.extract_terminal_lines(terminal.get_picture_path(play).read_text(encoding="utf-8"))
+
+
+def test_icon_suits_slack_and_discord() -> None:
+    signature, width, height = struct.unpack_from(">x3s12xII", ICON_PATH.read_bytes())
+    assert signature == b"PNG"
+    assert 512 <= width == height <= 2000
 
 
 def test_diagram_of_the_data_model_is_up_to_date() -> None:

@@ -28,7 +28,7 @@ INDEX_URL_PATH: Final = f"{HELP_URL_PATH}/"
 _PACKAGE_DIR: Final = Path(__file__).parents[1]
 DOCS_DIR: Final = _PACKAGE_DIR / "docs" if (_PACKAGE_DIR / "docs").is_dir() else _PACKAGE_DIR.parents[1] / "docs"
 """The documentation, which is inside the package in a wheel, and at the top level in a checkout."""
-ASSET_CONTENT_TYPES: Final = {".svg": "image/svg+xml", ".webp": "image/webp"}
+ASSET_CONTENT_TYPES: Final = {".png": "image/png", ".svg": "image/svg+xml", ".webp": "image/webp"}
 MAX_SEARCH_RESULTS: Final = 20
 _MAX_SEARCH_WORDS: Final = 8
 _EXCERPT_LENGTH: Final = 220
