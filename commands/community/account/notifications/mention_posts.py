@@ -81,8 +81,12 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
     # Discord alerts with this text alone, so it must name every item. It appends the names that are missing.
     lines = [block.text for block in blocks if isinstance(block, Paragraph)]
     first = next(iter(accounts))
+    button: Button | None = button_for(Text("My inbox"), ShowInbox, group.id)
+    if first.greeting and len(accounts) == 1:  # A lone welcome has one row of buttons.
+        blocks = blocks[:1]
+        button = replace(first.button, style=ButtonStyle.PRIMARY) if first.button else None
     return MessageContent(
-        (*blocks, ButtonRow((button_for(Text("My inbox"), ShowInbox, group.id), mentions.OPT_IN_BUTTON))),
+        (*blocks, ButtonRow((button, mentions.OPT_IN_BUTTON))),
         group.locale,
         notification_text=join_lines(*lines) if len(lines) > 1 else first.greeting or first.text,
         notified_role_ids=audience.role_ids,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from syrupy.assertion import SnapshotAssertion
 
+from tests.support.chat.notation import format_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
@@ -44,3 +45,11 @@ async def test_first_command_greets_only_those_who_have_had_no_welcome(world: Wo
     await world.advance(days=days)
     reply = await world.get_actor("zoe").send('/action add "Book the room"')
     assert ("Welcome" in reply.text) is (days == 0)
+
+
+async def test_lone_welcome_in_the_channel_has_one_row_of_buttons(world: World, snapshot: SnapshotAssertion) -> None:
+    ana, *_ = await create_group(world)
+    await world.get_actor("oda").send_dm("/settings messages:channel")
+    await ana.send("/member add @oda")
+    await world.advance(days=1, hours=1)
+    assert format_view(world.get_message("Welcome to")) == snapshot
