@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Any, Protocol
@@ -145,6 +145,19 @@ class _VisibleMessage:
         """Return whether the text contains the short id as a whole word."""
         pattern = rf"(?<![\w-]){re.escape(short_id)}(?![\w-]|\.\d)"
         return re.search(pattern, render_plain_text(self.blocks, self.locale), re.IGNORECASE) is not None
+
+    def list_buttons(self, short_id: str) -> Sequence[Button]:
+        """List the buttons in the row of an entity, or all buttons if it has no row of its own."""
+        buttons = list_numbered_buttons(self.blocks)
+        in_row = [
+            button
+            for button in buttons
+            if button.screen_reader_context
+            and _normalize_label(format_plain_text(button.screen_reader_context, self.locale)).startswith(
+                f"{short_id.casefold()} "
+            )
+        ]
+        return in_row or buttons
 
 
 @dataclass(slots=True)
@@ -318,7 +331,7 @@ class Simulation:
         for visible in sorted(self._iter_visible(name), key=lambda visible: -visible.sequence):
             if short_id and not visible.has_short_id(short_id):
                 continue
-            for button in list_numbered_buttons(visible.blocks):
+            for button in visible.list_buttons(short_id):
                 if _normalize_label(format_plain_text(button.label, visible.locale)) == _normalize_label(label):
                     return button, visible
         return None

@@ -13,7 +13,7 @@ from bot.dates.timezones import to_local_date
 from bot.framework.events import Event
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
-from commands.action_items.commands import AddActionItem
+from commands.action_items.commands import NOBODY, AddActionItem, ListFilter
 from storage.action_items import ActionItem, ActionItemStatus, Audience
 from storage.members.memberships import Member
 
@@ -64,6 +64,17 @@ def needs_own_overdue_notice(missed: Sequence[ActionItem], latest: ActionItem, n
     if latest.due_at is None or missed_at is None or latest.due_at > now + WEEK:
         return True
     return len(missed) == 1 and now < missed_at + WEEK and latest.due_at >= missed_at + INBOX_DUE_OR_NEW_PERIOD
+
+
+@frozen(kw_only=True)
+class ListQuery:
+    """The filters and the page of a list in chat."""
+
+    state: ListFilter = ListFilter.OPEN
+    assignees: Sequence[ParticipantNumber] | None = None
+    """None for anybody's items, and empty for unassigned ones."""
+    label: str = ""
+    page: int = 1
 
 
 @frozen(kw_only=True)
@@ -194,3 +205,8 @@ class RemovedNote:
 
     action_key: str
     note_id: int
+
+
+def format_assignee_numbers(participants: Sequence[ParticipantNumber]) -> str:
+    """Format participant numbers as the argument that `resolve_assignees` reads."""
+    return ",".join(f"#{number}" for number in participants) or NOBODY

@@ -15,7 +15,7 @@ from bot.i18n import ShortDay, StakeholderName, Text, to_text, verbatim_text
 from bot.parse.due_dates import find_next_meeting_start
 from commands.action_items import selectors
 from commands.action_items.commands import NOBODY, AddActionItem, EditActionItem
-from commands.action_items.domain import WEEK
+from commands.action_items.domain import WEEK, format_assignee_numbers
 from commands.action_items.services import due_dates
 from commands.action_items.services.importing import PastedActionItems
 from commands.action_items.views.cards import format_recurrence
@@ -79,11 +79,11 @@ def _get_assignee_argument(ctx: Context, arguments: Mapping[str, Any], form: For
     if "who" in arguments:
         return selectors.format_assignees_as_argument(arguments["who"])
     if form.path == AddActionItem.path:
-        return selectors.format_assignee_numbers([ctx.membership.participant_number])
+        return format_assignee_numbers([ctx.membership.participant_number])
     assignees = arguments["action"].assignees if form.path == EditActionItem.path and "action" in arguments else None
     if assignees is None or len(assignees) > _MAX_MENUS or not all(assignee.membership for assignee in assignees):
         return ""
-    return selectors.format_assignee_numbers([assignee.number for assignee in assignees])
+    return format_assignee_numbers([assignee.number for assignee in assignees])
 
 
 def _make_assignee_menu(ctx: Context, field: FormField, value: str) -> FormField:

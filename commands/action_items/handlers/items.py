@@ -2,24 +2,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Button, ButtonRow
+from bot.blocks import Block, Button, ButtonRow, Part
 from bot.contracts.interactions import Reply, RequestSource
 from bot.domain.delivery_log import Speed
 from bot.errors import FormRequired, invalid_argument_error, require_change
-from bot.framework.calls import page_button_for, undo_buttons_for, unparsed
+from bot.framework.calls import undo_buttons_for, unparsed
 from bot.framework.commands import Command
 from bot.framework.feature import passes_guard
 from bot.framework.params import get_edited_value
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Bold, Text
+from bot.ids import ParticipantNumber
 from commands.action_items import forms, notifications, permissions, selectors
 from commands.action_items.commands import (
     NOBODY,
     AddActionItem,
     AssignActionItem,
+    AssignedMembers,
     CancelActionItem,
     CompleteActionItem,
     DeclineActionItem,
@@ -31,10 +35,10 @@ from commands.action_items.commands import (
     ShowActionItem,
     TakeActionItem,
 )
-from commands.action_items.domain import ItemChange, ItemSnapshot
+from commands.action_items.domain import ItemChange, ItemSnapshot, ListQuery
 from commands.action_items.services import due_dates, lifecycle
 from commands.action_items.services.lifecycle import added_in_meeting_hook
-from commands.action_items.views import cards
+from commands.action_items.views import cards, chat_list
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
 from storage import action_items
@@ -47,7 +51,8 @@ from storage.polls.polls import Poll
 router = CommandRouter(ActionItem)
 
 
-CHAT_PAGE_SIZE = 20
+CHAT_PAGE_SIZE = 8
+"""A row takes three of the 40 components that Discord allows in a message."""
 
 
 def show_own_action_items(ctx: Context) -> Reply | None:
@@ -58,16 +63,9 @@ def show_own_action_items(ctx: Context) -> Reply | None:
     """
     if ctx.membership_or_none is None or ctx.request.source is RequestSource.CLICK:
         return None
-    items = action_items.list_action_items(
-        ctx.tx,
-        ctx.group.id,
-        ActionItemStatus.OPEN,
-        CHAT_PAGE_SIZE,
-        assignees=[ctx.membership.participant_number],
-    )
-    if not items:
-        return None
-    return Reply(cards.render_chat_list(items, ListFilter.OPEN, ctx.group.id, ctx.now, next_page=None))
+    query = ListQuery(assignees=[ctx.membership.participant_number])
+    matches = _list_page(ctx, query)
+    return Reply(_render_list(ctx, query, matches)) if matches else None
 
 
 @router.command(
@@ -106,30 +104,58 @@ def show_action_item(ctx: Context, command: ShowActionItem) -> Reply:
 @router.command()
 def list_action_items(ctx: Context, command: ListActionItems) -> Reply:
     """Show one page of the group's action items, filtered by status, assignee and label."""
-    if command.who and len(command.who) > 1:
+    query = ListQuery(
+        state=command.state, assignees=_get_assignee_filter(command.who), label=command.workstream, page=command.page
+    )
+    return Reply(_render_list(ctx, query, _list_page(ctx, query)))
+
+
+def _get_assignee_filter(who: AssignedMembers | None) -> list[ParticipantNumber] | None:
+    if who and len(who) > 1:
         raise invalid_argument_error("who", Text("Enter only one person."))
-    assignees = None if command.who is None else [member.participant_number for member in command.who]
-    is_overdue = command.state is ListFilter.OVERDUE
-    matches = action_items.list_action_items(
+    return None if who is None else [member.participant_number for member in who]
+
+
+def _list_page(ctx: Context, query: ListQuery) -> list[ActionItem]:
+    """List the items of a page, and the first one of the next page."""
+    is_overdue = query.state is ListFilter.OVERDUE
+    return action_items.list_action_items(
         ctx.tx,
         ctx.group.id,
-        ActionItemStatus.OPEN if is_overdue else ActionItemStatus(command.state),
+        ActionItemStatus.OPEN if is_overdue else ActionItemStatus(query.state),
         CHAT_PAGE_SIZE + 1,
-        offset=(command.page - 1) * CHAT_PAGE_SIZE,
-        assignees=assignees,
-        label=normalize_name(command.workstream),
+        offset=(query.page - 1) * CHAT_PAGE_SIZE,
+        assignees=query.assignees,
+        label=normalize_name(query.label),
         since=ctx.visible_since,
         overdue_at=ctx.now if is_overdue else None,
     )
-    next_page = None
-    if len(matches) > CHAT_PAGE_SIZE and not command.workstream:  # A label may not fit into the payload of a button.
-        who = "" if assignees is None else selectors.format_assignee_numbers(assignees)
-        next_page = page_button_for(
-            Text("Next", context="page"),
-            partial(ListActionItems, state=command.state, who=unparsed(who), page=command.page + 1),
-            ctx.group.id,
+
+
+def _render_list(ctx: Context, query: ListQuery, matches: Sequence[ActionItem]) -> tuple[Block, ...]:
+    has_more = len(matches) > CHAT_PAGE_SIZE
+    open_count = (query.page - 1) * CHAT_PAGE_SIZE + len(matches)
+    if has_more and query.state is ListFilter.OPEN:
+        open_count = action_items.count_open_items(
+            ctx.tx, ctx.group.id, assignees=query.assignees, label=normalize_name(query.label), since=ctx.visible_since
         )
-    return Reply(cards.render_chat_list(matches[:CHAT_PAGE_SIZE], command.state, ctx.group.id, ctx.now, next_page))
+    rows = [(item, permissions.get_access(ctx, item)) for item in matches[:CHAT_PAGE_SIZE]]
+    return chat_list.render_list(rows, query, ctx.group.id, ctx.now, open_count=open_count, has_more=has_more)
+
+
+def _redraw_list(ctx: Context, command: CompleteActionItem, page: int) -> tuple[Block, ...]:
+    """Render the page on which an item was marked as done, or the one before if that is now empty."""
+    query = ListQuery(
+        state=ListFilter.OVERDUE if command.late else ListFilter.OPEN,
+        assignees=_get_assignee_filter(command.of),
+        label=command.action.label if command.labeled else "",
+        page=page,
+    )
+    matches = _list_page(ctx, query)
+    if not matches and page > 1:
+        query = replace(query, page=page - 1)
+        matches = _list_page(ctx, query)
+    return _render_list(ctx, query, matches)
 
 
 def undo_item_change(ctx: Context, saved: ItemChange) -> Reply:
@@ -183,6 +209,10 @@ def edit_action_item(ctx: Context, command: EditActionItem) -> Reply:
 def complete_action_item(ctx: Context, command: CompleteActionItem) -> Reply:
     """Mark an action item or the caller's part of it as done, or set the result of one that is already done."""
     item = command.action
+    # A former member's mediation and an email's link give access to one item, and not to the list.
+    can_see_list = (
+        ctx.membership_or_none is not None and not ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
+    )
     ctx = permissions.make_item_context(ctx, item)
     note = get_edited_value(command.note, item.result) or ""
     if item.state is ActionItemStatus.DONE and command.note:
@@ -194,6 +224,13 @@ def complete_action_item(ctx: Context, command: CompleteActionItem) -> Reply:
 
     permissions.require_open(ctx, item)
     lifecycle.complete_item(ctx, item, note, is_for_everyone=command.everyone)
+    if command.page and can_see_list:
+        done = (
+            chat_list.render_done(item, _render_end_warnings(ctx, item))
+            if item.ended_at
+            else cards.render_part_done(item)
+        )
+        return Reply.from_parts(done.blocks, _redraw_list(ctx, command, command.page))
     return _confirm_end(ctx, item) if item.ended_at else cards.render_part_done(item)
 
 
@@ -207,9 +244,13 @@ def cancel_action_item(ctx: Context, command: CancelActionItem) -> Reply:
 
 
 def _confirm_end(ctx: Context, item: ActionItem) -> Reply:
-    concerned = [item.creator_number, *(assignee.number for assignee in item.pending_assignees)]
     following = action_items.find_next_occurrence(ctx.tx, item.id) if item.occurrence_at else None
-    return cards.render_ended(item, following, notifications.render_change_warnings(ctx, item, concerned))
+    return cards.render_ended(item, following, _render_end_warnings(ctx, item))
+
+
+def _render_end_warnings(ctx: Context, item: ActionItem) -> Part:
+    concerned = [item.creator_number, *(assignee.number for assignee in item.pending_assignees)]
+    return notifications.render_change_warnings(ctx, item, concerned)
 
 
 @router.command(guards={"action": permissions.require_can_reopen}, undo=undo_item_change)

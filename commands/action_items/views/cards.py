@@ -1,4 +1,4 @@
-"""The lines, buttons, lists, details and confirmations of action items."""
+"""The lines, buttons, details and confirmations of action items."""
 
 from __future__ import annotations
 
@@ -13,11 +13,9 @@ from bot.blocks import (
     ButtonRow,
     FieldList,
     Footnote,
-    Heading,
     ListItem,
     Paragraph,
     Part,
-    Select,
     StatusLine,
     Table,
     to_blocks,
@@ -26,7 +24,7 @@ from bot.contracts.interactions import Reply
 from bot.dates.series import Series
 from bot.dates.timezones import format_due_date, to_local_date
 from bot.domain.members import MemberAccess
-from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for, unparsed
+from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.params import CLEARED
 from bot.i18n import (
     Badge,
@@ -43,7 +41,6 @@ from bot.i18n import (
 )
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import (
-    ensure_full_stop,
     format_hiding_notice,
     join_lines,
     join_sentences,
@@ -51,7 +48,6 @@ from bot.rendering.phrases import (
     with_label,
 )
 from commands.action_items.commands import (
-    AddActionItem,
     AddProgressNote,
     AssignActionItem,
     CancelActionItem,
@@ -62,7 +58,6 @@ from commands.action_items.commands import (
     EditProgressNote,
     HideProgressNote,
     ImportActionItems,
-    ListFilter,
     RemindAssignees,
     ReopenActionItem,
     ShowActionItem,
@@ -77,13 +72,6 @@ _MAX_NOTES_IN_CHAT = 5
 _MAX_PROGRESS_MARKS = 12
 _MAX_SHORT_TEXT_LENGTH = 100
 """The length to which texts are cut in lists. An item's text may be a whole chat message."""
-
-_LIST_TITLES = {
-    ListFilter.OPEN: Text("Open action items"),
-    ListFilter.OVERDUE: Text("Overdue action items"),
-    ListFilter.DONE: Text("Completed action items"),
-    ListFilter.CANCELLED: Text("Cancelled action items"),
-}
 
 
 def shorten_item_text(item: ActionItem) -> str:
@@ -228,36 +216,6 @@ def format_pinned_card_line(item: ActionItem, *, is_overdue: bool) -> LazyText:
     if is_overdue:
         return Text("“{text}” is overdue.", text=shorten_item_text(item))
     return format_item_summary(item)
-
-
-def _format_list_line(item: ActionItem, now: datetime) -> LazyText:
-    line = with_label(verbatim_text(ensure_full_stop(shorten_item_text(item))), format_status(item))
-    return Text("{word} {text}", word=Text("Overdue:"), text=line) if item.is_overdue(now) else line
-
-
-def _make_item_menu(items: Sequence[ActionItem]) -> Select:
-    options = ((format_menu_label(item), item.key) for item in items)
-    return select_for(
-        Text("Choose an action item"), partial(ShowActionItem, action=SELECTED), items[0].group_id, options
-    )
-
-
-def render_chat_list(
-    items: Sequence[ActionItem],
-    status: ListFilter,
-    group_id: int,
-    now: datetime,
-    next_page: Button | None,
-) -> tuple[Block, ...]:
-    """Render a list of action items for chat, with a menu to open one and a button to add one."""
-    add = button_for(Text("Add action item"), AddActionItem, group_id)
-    buttons = ButtonRow((next_page, add, make_paste_button(group_id)))
-    if not items:
-        if status is ListFilter.OPEN:
-            return to_blocks((Text("There are no open action items."), buttons))
-        return to_blocks((Text("No matching action items were found."), buttons))
-    lines = join_lines(*(_format_list_line(item, now) for item in items))
-    return to_blocks((Heading(_LIST_TITLES[status]), lines, _make_item_menu(items), buttons))
 
 
 def make_web_list_item(item: ActionItem) -> ListItem:
