@@ -55,6 +55,13 @@ async def test_slack_poll_becomes_a_decision(slack: SlackRig) -> None:
     assert "Publish the report?" in (await ben.run_command("decision list")).block_text
 
 
+async def test_slack_poll_with_long_options_takes_one_click(slack: SlackRig) -> None:
+    ana, ben = await create_slack_group(slack)
+    await ana.run_command('poll "How?" options:"In all three languages at once | Only the summary"')
+    await slack.run_pending()
+    assert "In all three languages" in (await ben.click_button("Vote", slack.get_message("How?"))).block_text
+
+
 async def test_slack_consensus_poll_passes_once_an_edit_resolves_its_objection(slack: SlackRig) -> None:
     ana, ben = await create_slack_group(slack)
     await ana.run_command('consensus "Meet on Tuesdays?"')
@@ -205,6 +212,12 @@ async def test_discord_blocked_consensus_poll_is_put_to_a_vote(discord: Simulati
 
     assert discord.has_message("Passed")
     assert "Meet on Tuesdays?" in (await ben.run_command("decision list")).text
+
+
+async def test_discord_poll_with_long_options_takes_one_click(discord: Simulation) -> None:
+    ana, ben = await create_discord_group(discord)
+    await ana.run_command("convenor", command='poll "How?" options:"In all three languages at once | Only the summary"')
+    assert "You voted **Only the summary**" in (await ben.click("Vote", discord.get_message("Only the summary"))).text
 
 
 async def test_discord_action_item_is_assigned_and_completed(discord: Simulation) -> None:

@@ -30,6 +30,8 @@ def render_chart_lines(
     if chart.caption is not None:
         yield render_line(chart.caption)
     for row, (filled, empty) in zip(chart.rows, list_cell_counts(chart), strict=True):
+        if row.label is not None:
+            yield render_line(row.label)
         # NVDA leaves these circles silent by default, whereas it speaks squares.
         symbols = "●" * filled + "○" * empty if has_dots(chart) else format_bar(filled, empty)
         yield f"{symbols} {render_line(row.text)}".lstrip()

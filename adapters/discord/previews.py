@@ -84,8 +84,8 @@ def render_preview(form: Form, command_mentions: CommandMentions) -> ui.LayoutVi
     )
     row = make_action_row(buttons, form.locale)
     if card := find_preview_card(form):
-        view = render_card(card, 1, command_mentions).make_view()
         rest = render_blocks(notes, form.locale, command_mentions, max_pages=1).make_view().add_item(row)
+        view = render_card(card, 1, command_mentions, reserved_components=rest.total_children_count).make_view()
         if (
             view.total_children_count + rest.total_children_count <= MAX_COMPONENTS_PER_MESSAGE
             and view.content_length() + rest.content_length() <= MAX_TOTAL_COMPONENT_TEXT_LENGTH

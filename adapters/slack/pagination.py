@@ -31,6 +31,7 @@ from bot.blocks import (
     Paragraph,
     Quote,
     Table,
+    expand_menus,
     split_overflow_menu,
     to_blocks,
 )
@@ -48,7 +49,9 @@ def render_post_pages(content: MessageContent, max_pages: int) -> list[RenderedM
 
     If there are several, the first one says so and carries the buttons.
     """
-    slack_blocks = merge_sections_if_too_many(_render_post_blocks(content))
+    slack_blocks = _render_post_blocks(expand_menus(content.blocks), content.locale)
+    if not fits_in_message(slack_blocks):
+        slack_blocks = merge_sections_if_too_many(_render_post_blocks(content.blocks, content.locale))
     if max_pages > 1 and not fits_in_message(slack_blocks):
         pages = _split_into_pages(slack_blocks, content)
         if len(pages) > max_pages:
@@ -60,14 +63,15 @@ def render_post_pages(content: MessageContent, max_pages: int) -> list[RenderedM
     return [RenderedMessage(page, text) for page, text in zip(pages, texts, strict=True)]
 
 
-def _render_post_blocks(content: MessageContent) -> list[Json]:
+def _render_post_blocks(blocks: Sequence[Block], locale: UserLocale) -> list[Json]:
     """Render a post. On an entity's card, **Details** moves into an overflow menu beside the first sentence."""
-    blocks, entries = split_overflow_menu(content.blocks)
-    slack_blocks = render_blocks(blocks, content.locale)
+    blocks, entries = split_overflow_menu(blocks)
+    slack_blocks = render_blocks(blocks, locale)
     if entries:
         sections = (block for block in slack_blocks if block["type"] == "section")
-        sentence = min(sections, key=lambda block: block.get("text", {}).get("text", "").startswith(">"))  # No quote.
-        sentence["accessory"] = render_overflow_menu(entries, content.locale)
+        # Prefer a section that has no button of its own, and is not a quote.
+        sentence = min(sections, key=lambda block: ("accessory" in block, get_block_text(block).startswith(">")))
+        sentence["accessory"] = render_overflow_menu(entries, locale)
     return slack_blocks
 
 

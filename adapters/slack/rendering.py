@@ -184,7 +184,7 @@ def _join_previous_block(previous: Json, part: Json, source: ChatBlock) -> bool:
             previous["elements"] += part["elements"]
         case ButtonRow(is_beside_text=True) if _is_text_section(previous):
             (previous["accessory"],) = part["elements"]
-        case Chart() if _can_merge_sections(previous, part):
+        case Chart() if _can_merge_sections(previous, part) and not any(row.label for row in source.rows):
             previous["text"]["text"] += f"\n{get_block_text(part)}"
         case _:
             return False

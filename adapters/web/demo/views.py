@@ -18,7 +18,7 @@ from adapters.web.demo.history import GROUP_PATH
 from adapters.web.views.forms import render_html_form
 from adapters.web.views.layout import TEMPLATES
 from bot.addresses import MessageRef
-from bot.blocks import Breakdown, FieldList, split_overflow_menu, to_chat_blocks
+from bot.blocks import Breakdown, FieldList, expand_menus, split_overflow_menu, to_chat_blocks
 from bot.contracts.interactions import UserLocale
 from bot.framework.context import CommandContext
 from bot.framework.modules import get_unlisted_paths
@@ -104,7 +104,7 @@ def render_bot_message(
         # `render_text` has escaped each part of a line.
         return [Html(line) for line in render_table_rows_as_lines(block, renderer.render_text)]
 
-    blocks, menu = split_overflow_menu(message.blocks)
+    blocks, menu = split_overflow_menu(expand_menus(message.blocks))
     markup = _ChatMarkup(GROUP_PATH, messages=messages)
     with use_locale(locale, markup):
         return Html(
