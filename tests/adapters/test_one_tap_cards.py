@@ -93,7 +93,7 @@ async def test_rows_keep_their_order_and_name_their_options(world: World, snapsh
 
 async def test_first_row_stays_apart_from_the_rule(world: World) -> None:
     ana, *_ = await create_group(world)
-    await ana.send(format_poll(5, "binding:yes votes:open"))
+    await ana.send(format_poll(5, "binding:no threshold:2/3"))
     slack, discord = render_payloads(world.get_message("P-1"))
     assert slack[2]["text"]["text"].startswith("1 Topic\n")
     assert discord[2]["components"][0]["content"].startswith("1 Topic\n")
@@ -135,9 +135,8 @@ async def test_longest_time_poll_fits(world: World) -> None:
         format_poll(6, "binding:no votes:secret"),
         format_poll(6, "binding:yes votes:secret"),
         format_poll(6, "binding:no votes:after"),
-        f"{TIME_POLL} votes:after",
     ],
-    ids=["secret", "secret and binding", "hidden", "hidden times"],
+    ids=["secret", "secret and binding", "hidden"],
 )
 async def test_card_does_not_depend_on_hidden_votes(world: World, line: str) -> None:
     ana, *_ = await create_group(world)

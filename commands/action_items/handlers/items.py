@@ -134,11 +134,9 @@ def _list_page(ctx: Context, query: ListQuery) -> list[ActionItem]:
 
 def _render_list(ctx: Context, query: ListQuery, matches: Sequence[ActionItem]) -> tuple[Block, ...]:
     has_more = len(matches) > CHAT_PAGE_SIZE
-    open_count = (query.page - 1) * CHAT_PAGE_SIZE + len(matches)
-    if has_more and query.state is ListFilter.OPEN:
-        open_count = action_items.count_open_items(
-            ctx.tx, ctx.group.id, assignees=query.assignees, label=normalize_name(query.label), since=ctx.visible_since
-        )
+    open_count = action_items.count_open_items(
+        ctx.tx, ctx.group.id, assignees=query.assignees, label=normalize_name(query.label), since=ctx.visible_since
+    )
     rows = [(item, permissions.get_access(ctx, item)) for item in matches[:CHAT_PAGE_SIZE]]
     return chat_list.render_list(rows, query, ctx.group.id, ctx.now, open_count=open_count, has_more=has_more)
 

@@ -49,7 +49,7 @@ def render_list(
         query: What was asked for.
         group_id: The group.
         now: The current time.
-        open_count: The number of items on all pages. Only a list of open items shows it.
+        open_count: The number of open items on all pages. Only a list of open items shows it.
         has_more: Whether another page follows.
     """
     buttons = [button_for(Text("Add action item"), AddActionItem, group_id), cards.make_paste_button(group_id)]

@@ -7,6 +7,9 @@ import re
 import pytest
 from syrupy.assertion import SnapshotAssertion
 
+from adapters.console.users import make_console_account
+from bot.addresses import ChannelRef
+from bot.contracts.interactions import Request, RequestSource
 from tests.support.chat.notation import format_view
 from tests.support.harness import InteractionResult, World
 from tests.support.scenarios.groups import create_group
@@ -74,3 +77,18 @@ async def test_click_completes_only_the_readers_part(world: World) -> None:
     reply = await ben.click("Mark my part as done")
     assert list_numbers(reply) == [1]
     assert "as done" not in reply.text
+
+
+async def test_request_from_a_page_cannot_ask_for_the_list(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/action add "Write"')
+    await ana.send('/action add "Publish"')
+    request = Request(
+        "r1",
+        make_console_account("ana"),
+        ChannelRef.for_page("~1"),
+        RequestSource.FORM,
+        path="action done",
+        arguments={"action": "A-1", "page": "1"},
+    )
+    assert "Publish" not in format_view(await world.dispatch(request, expect="success"))
