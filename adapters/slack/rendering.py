@@ -167,7 +167,7 @@ def render_blocks(
         if has_columns and isinstance(block, FieldList) and len(block.rows) <= limits.MAX_SECTION_FIELDS:
             slack_blocks.append(_render_columns(block, locale))
             continue
-        if max_tables and isinstance(block, Table) and (table := _render_table(block, locale)):
+        if max_tables and isinstance(block, Table) and not block.is_list and (table := _render_table(block, locale)):
             slack_blocks.append(table)
             max_tables -= 1
             continue

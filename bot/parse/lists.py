@@ -21,33 +21,41 @@ _PLACEHOLDER: Final = "\ue001"
 """Stands in for a comma that does not separate: in a number, or in `Blue (new, round)`."""
 
 
-def parse_list(text: str) -> tuple[str, ...]:
+def parse_list(text: str, *, keep_letters: bool = False) -> tuple[str, ...]:
     """Return the items of a list, without bullets or numbering.
 
     The strongest separator that occurs is used: bar, line break or tab, semicolon, comma. Words never
-    separate items: see `list_possible_splits`.
+    separate items: see `list_possible_splits`. With `keep_letters`, `a)` and `b)` stay, because people refer to them.
     """
     text = text.strip().replace("\t", "\n")  # Spreadsheets separate pasted cells with tabs.
     if all(map(_is_emoji, text.split(" "))):  # Emoji need no separator.
         return tuple(text.split())
     if "|" in text or "\n" in text or text.startswith(('"', "“", "«")):
-        return _strip_markers(split_list(text))
+        return _strip_markers(split_list(text), keep_letters=keep_letters)
     text = text.translate(_ASCII_PUNCTUATION).rstrip(",; ")
     if ", " in text:  # In `1,000, 2,500` only a comma with a space separates.
         text = _COMMA_IN_NUMBER.sub(_PLACEHOLDER, text)
     text = _PARENTHESES.sub(lambda match: match[0].replace(",", _PLACEHOLDER), text)
     items = text.split(";" if ";" in text else ",")
-    return _strip_markers([item.strip().replace(_PLACEHOLDER, ",") for item in items if item.strip()])
+    return _strip_markers(
+        [item.strip().replace(_PLACEHOLDER, ",") for item in items if item.strip()], keep_letters=keep_letters
+    )
 
 
 def list_possible_splits(text: str) -> tuple[tuple[str, ...], ...]:
     """Return each way to read a list. There are two if it ends like `Pizza, Fish and chips`."""
-    items = parse_list(text)
+    items = parse_list(text, keep_letters=True)
     conjunction = compile_localized_pattern(r"(?:^|\s+)(?:{and}|{or})\s+")
     is_prose = len(items) > 1 and not re.search(r'[|\n\t"“«]', text) and not any(map(conjunction.search, items[:-1]))
     if not (is_prose and conjunction.search(items[-1])):
         return (items,)
     return items, (*items[:-1], *filter(None, conjunction.split(items[-1])))
+
+
+def split_letter(item: str) -> tuple[str, str]:
+    """Split `b) Translate it` into its letter and its text. The letter of any other item is ""."""
+    match = re.fullmatch(r"\(?([A-Za-z])[.)]\s+(.+)", item)
+    return (match[1], match[2]) if match else ("", item)
 
 
 def _is_emoji(word: str) -> bool:
@@ -56,10 +64,10 @@ def _is_emoji(word: str) -> bool:
     return is_symbol or re.fullmatch(r"(?::[a-z0-9_+-]+:)+", word) is not None
 
 
-def _strip_markers(items: Sequence[str]) -> tuple[str, ...]:
+def _strip_markers(items: Sequence[str], *, keep_letters: bool) -> tuple[str, ...]:
     """Remove the markers if every item has the same bullet, or if they count from 1 or from a."""
     matches = [match for item in items if (match := _MARKER.match(item))]
-    if len(items) < 2 or len(matches) < len(items):
+    if len(items) < 2 or len(matches) < len(items) or (keep_letters and split_letter(items[0])[0]):
         return tuple(items)
     markers = [match[1] or match[2].lower() for match in matches]
     is_bulleted = markers[0] in _BULLETS and len(set(markers)) == 1

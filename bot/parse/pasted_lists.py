@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, ClassVar, Final
 
 from bot.contracts.arguments import join_list, split_list
 from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
-from bot.errors import CommandError
 from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.framework.params import TextParam
 from bot.frozen import frozen
@@ -27,10 +26,11 @@ if TYPE_CHECKING:
     from markdown_it import MarkdownIt
 
 COLUMNS_PARAM: Final = TextParam(
-    description=Text("what the unknown columns of a table contain, such as Sector=stakeholder, Phone=ignore"),
+    description=Text("what the columns of a table contain, such as Sector=stakeholder, Phone=ignore"),
     max_length=4000,
 )
 IGNORED_COLUMN: Final = "ignore"
+SURPLUS_COLUMN: Final = "surplus"
 MAX_LIST_LINES: Final = 2000
 MAX_IGNORED_LISTED: Final = 20
 _MAX_MARKDOWN_LENGTH: Final = 1000
@@ -49,9 +49,9 @@ _TITLE_WORDS: Final = (
 )
 TICK: Final = r"\[[xX]\]|[☑☒✓✔✅]"
 _MARKER: Final = re.compile(
-    r"(?P<bullet>[-–—•·▪◦●○‣☐\uf0b7]\s*|[*+]\s+|\*(?!.*\*)|o\t"
+    r"(?P<bullet>[-–—•·▪◦●○‣☐\uf0b7]\s*|[*+]\s+|\*(?!.*\*)|o\t|o +(?=[A-Z])"
     r"|\(?(?:\d{1,3}(?:\.\d+)*[.)\t]|(?:[a-z]|[ivx]{2,4})[.)](?=\s))(?!\d)\s*)?"
-    rf"(?:(?:\[ ?\]|{TICK})\s*)?(?:(?:AI|(?i:{_TITLE_WORDS}))(?:[- ]\d+)? ?:\s+)?"
+    rf"(?:(?:\[(?: ?|NEW)\]|{TICK})\s*)?(?:(?:AI|(?i:{_TITLE_WORDS}))(?:[- ]#?\d+)? ?:\s+)?"
 )
 _TITLE: Final = re.compile(
     r"(?:#(?!\d)|//|```|==|--|<!--).*|[^@]*[:：]|\[[^]@]*\]|~~[^~]*~~|[*_]{1,3}[^\s*_@][^*_@]*[*_]{1,3}"
@@ -69,6 +69,8 @@ class Row:
     cells: Sequence[str]
     marker: str = ""
     """The bullet, tick box and label before the text."""
+    headings: Sequence[str] = ()
+    """The titles of its sections that say something about it, outermost first."""
 
 
 class PastedList(ABC):
@@ -82,8 +84,8 @@ class PastedList(ABC):
         rows: The entries. Reading stops once there are more than `MAX_LIST_LINES`.
         heading: The cells of a table's heading. Empty for any other list.
         columns: The meaning of each column, which is "" while it is unknown.
-        questions: A menu for each column whose heading does not say what it contains, by index.
-        skipped: The titles and other lines that are not entries.
+        questions: A menu for each column that is used or unknown, by index.
+        skipped: The titles and other lines that are not entries, by line number.
     """
 
     columns_by_heading: ClassVar[Mapping[str, str]]
@@ -101,7 +103,7 @@ class PastedList(ABC):
         text = normalize_line_breaks(text[:MAX_FIELD_LENGTH])
         lines = self._normalize_separators(re.sub(r"(?m)^(?:> ?)+", "", text).split("\n" if "\n" in text else "|"))
         self._markdown_symbol_count = 0
-        self.skipped: list[str] = []
+        self.skipped: dict[int, str] = {}
         if (start := self._find_heading(lines)) is None:
             self.rows = self._read_lines(lines)
             self.heading = [""] * min(self.count_unnamed_columns(), _MAX_COLUMNS)
@@ -134,25 +136,20 @@ class PastedList(ABC):
     def skip_rows(self, predicate: Callable[[Row], bool]) -> None:
         """Move some rows to `skipped`. A list that was not read to its end keeps them, so that it is refused."""
         if len(self.rows) <= MAX_LIST_LINES:
-            self.skipped += [row.text for row in self.rows if predicate(row)]
-            self.rows = [row for row in self.rows if not predicate(row)]
+            self.skipped |= {row.number: row.text for row in self.rows if predicate(row)}
+            self.rows = [row for row in self.rows if row.number not in self.skipped]
 
     def list_values(self, index: int) -> list[str]:
         """List the cells of a column that are not empty."""
         return [cell for row in self.rows[:MAX_LIST_LINES] for cell in row.cells[index : index + 1] if cell]
-
-    def get_values(self, row: Row) -> dict[str, str]:
-        """Return a table's row by column, or raise `CommandError` if it has more cells than the heading."""
-        if any(row.cells[len(self.columns) :]):
-            raise CommandError(Text("This line has more than {maximum} columns.", maximum=len(self.columns)))
-        return dict(zip(self.columns, row.cells, strict=False))
 
     def describe_ignored(self) -> Iterator[Text]:
         """Yield the lines of a preview that name the unused columns and the skipped lines."""
         pairs = zip(self.heading, self.columns, strict=True)
         if headings := [cell[:MAX_QUOTED_LENGTH] for cell, column in pairs if cell and column == IGNORED_COLUMN]:
             yield Text("Columns ignored: {columns}", columns=join_with_overflow_count(headings, MAX_IGNORED_LISTED))
-        titles = (truncate_text(line.strip("#=-:： "), MAX_QUOTED_LENGTH) for line in self.skipped if _has_words(line))
+        lines = filter(_has_words, self.skipped.values())
+        titles = (truncate_text(line.strip("#=-:： "), MAX_QUOTED_LENGTH) for line in lines)
         if quoted := [Text("“{text}”", text=title) for title in titles]:
             yield Text("Lines skipped: {lines}", lines=join_with_overflow_count(quoted, MAX_IGNORED_LISTED))
 
@@ -215,7 +212,7 @@ class PastedList(ABC):
             if index == start or cells == first_heading:
                 later_keys = []
             elif is_outside or not filled or (len(filled) == 1 and _TITLE.fullmatch("".join(raw).strip())):
-                self.skipped += filled[:1]
+                self.skipped[index + 1] = "".join(filled[:1])
             elif len(keys) + len(cells) < _MAX_COLUMNS and self._begins_table(lines, index, filled):
                 later_keys = self._extend_heading(keys, cells)
             else:
@@ -249,7 +246,7 @@ class PastedList(ABC):
             marker = _match_marker(plain)
             text = plain[marker.end() :]
             if not _has_words(text) or self.find_column(text) or _is_title(lines, index, text):
-                self.skipped.append(text)
+                self.skipped[index + 1] = text
                 is_in_item = False
             elif is_in_item and line.startswith("  ") and not marker[0]:  # A wrapped line continues its item.
                 text = f"{rows[-1].text} {text}"
@@ -280,31 +277,39 @@ class PastedList(ABC):
                 plain += f" {address}"
         return plain
 
-    # Unknown columns
+    # The meanings of columns
 
     def _ask_about_columns(self, answers: Sequence[str]) -> Iterator[tuple[int, FormField]]:
-        """Yield the index and menu of each unknown column, and enter its answer in `columns` if it is valid."""
+        """Yield the index and menu of each used or unknown column, and enter its answer in `columns` if it is valid."""
         pairs = (answer.rpartition("=") for text in answers for answer in split_list(text))
         meanings = {_make_key(name): self.find_column(word) or _make_key(word) for name, _, word in pairs}
         choices = {IGNORED_COLUMN: Text("Ignore this column")}
-        choices |= {meaning: label for meaning, label in self.column_labels.items() if meaning not in self.columns}
         unknown = self.list_unknown_columns()
+        known = [(index, key) for index, key in enumerate(self._list_keys()) if self.columns[index]]
         self.columns = [column or IGNORED_COLUMN for column in self.columns]
+        for index, key in known:
+            meaning = self.columns[index]
+            self.columns[index] = IGNORED_COLUMN if meanings.get(key) == IGNORED_COLUMN else meaning
+            label = self.column_labels.get(meaning, Text("Use this column"))
+            yield index, self._make_menu(index, key, {meaning: label} | choices, self.columns[index])
+        choices |= {meaning: label for meaning, label in self.column_labels.items() if meaning not in self.columns}
         for index, key in unknown:
             meaning = meanings.get(key, "")
             is_valid = meaning == IGNORED_COLUMN or (meaning in choices and meaning not in self.columns)
             self.columns[index] = meaning if is_valid else ""
             yield index, self._make_question(index, key, choices, is_invalid=key in meanings and not is_valid)
 
-    def list_unknown_columns(self) -> list[tuple[int, str]]:
-        """List the index and key of each column that has values but no meaning.
-
-        The key names it in an answer. It is the heading or, if that is blank or repeated, the number from 1.
-        """
+    def _list_keys(self) -> list[str]:
+        """List what answers call each column: its heading or, if that is blank or repeated, its number from 1."""
         keys = [*map(_make_key, self.heading)]
+        return [key if key and keys.count(key) == 1 else str(number) for number, key in enumerate(keys, 1)]
+
+    def list_unknown_columns(self) -> list[tuple[int, str]]:
+        """List the index and key of each column that has values but no meaning."""
+        keys = self._list_keys()
         unused = [pattern for key, pattern in self.unused_export_headings.items() if key in keys]
         return [
-            (index, key if key and keys.count(key) == 1 else str(index + 1))
+            (index, key)
             for index, key in enumerate(keys)
             if not self.columns[index] and self.list_values(index)
             if self.heading[index] != "#" and not re.fullmatch("|".join(("no", "id", *unused)), key)
@@ -312,20 +317,24 @@ class PastedList(ABC):
 
     def _make_question(self, index: int, key: str, choices: Mapping[str, Text], *, is_invalid: bool) -> FormField:
         example = self.list_values(index)[0][:MAX_QUOTED_LENGTH]
-        meaning = self.columns[index] or self.guess_column(example)
+        return replace(
+            self._make_menu(index, key, choices, self.columns[index] or self.guess_column(example)),
+            hint=Text("What does this column contain? Its first value is “{example}”.", example=example),
+            error=Text("Choose a meaning that no other column has, or ignore this column.") if is_invalid else None,
+        )
+
+    def _make_menu(self, index: int, key: str, choices: Mapping[str, Text], meaning: str) -> FormField:
         return FormField(
             f"columns {key}=",
             Text("Column “{heading}”", heading=self.heading[index].lstrip("# ")[:MAX_QUOTED_LENGTH] or key),
             FieldType.SELECT,
             required=True,
-            hint=Text("What does this column contain? Its first value is “{example}”.", example=example),
             value=meaning if meaning in choices else IGNORED_COLUMN,
             choices=tuple(Suggestion(*choice) for choice in choices.items()),
-            error=Text("Choose a meaning that no other column has, or ignore this column.") if is_invalid else None,
         )
 
     def format_answers(self) -> str:
-        """Return the valid answers about unknown columns, as a value of `COLUMNS_PARAM`."""
+        """Return the valid answers about columns, as a value of `COLUMNS_PARAM`."""
         answered = (field for index, field in self.questions.items() if self.columns[index])
         return join_list(field.name.removeprefix("columns ") + field.value for field in answered)
 
@@ -333,10 +342,12 @@ class PastedList(ABC):
         """Add the menus to a form. Unanswered ones come first, and `earlier_columns` keeps what does not fit."""
         if not self.questions:
             return form
+        answered = [field for index, field in sorted(self.questions.items()) if self.columns[index]]
         fields = (
             *(field for index, field in self.questions.items() if not self.columns[index]),
             *form.remove_fields("columns").fields,
-            *(field for index, field in self.questions.items() if self.columns[index]),
+            # A chat's form has room for few menus, and the optional columns of a table tend to come last.
+            *(answered if form.is_full else reversed(answered)),
         )
         return replace(
             form,
@@ -348,6 +359,11 @@ class PastedList(ABC):
 def index_headings(headings: Mapping[str, str]) -> dict[str, str]:
     """Map each heading to its column. `headings` gives the headings of each column, separated by bars."""
     return {_make_key(word): column for column, words in headings.items() for word in words.split("|")}
+
+
+def label_cells(columns: Sequence[str], cells: Sequence[str]) -> dict[str, str]:
+    """Return a row's cells by column. Any beyond the last column are joined under `SURPLUS_COLUMN`."""
+    return dict(zip(columns, cells, strict=False)) | {SURPLUS_COLUMN: ", ".join(filter(None, cells[len(columns) :]))}
 
 
 def _make_key(text: str) -> str:

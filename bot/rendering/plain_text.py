@@ -249,6 +249,9 @@ def render_table_rows_as_lines(
             for label, numbers in block.rows:
                 counts = ", ".join(_format_counts(block.categories, numbers, render_line))
                 yield f"{render_line(_with_colon(label))} {counts}"
+        case Table(is_list=True):
+            for title, details in block.rows:
+                yield from map(render_line, (Text("{cell}", cell=Bold(title)), details))
         case Table() if len(block.header) == 2:
             yield from render_table_rows_as_lines(
                 FieldList(tuple((label, value) for label, value in block.rows)), render_line

@@ -12,6 +12,7 @@ from bot.dates.series import Breaks, Series
 from bot.dates.timezones import to_local_date
 from bot.framework.events import Event
 from bot.frozen import frozen
+from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from commands.action_items.commands import NOBODY, AddActionItem, ListFilter
 from storage.action_items import ActionItem, ActionItemStatus, Audience
@@ -150,12 +151,17 @@ class ItemChange:
 
 @frozen
 class PastedItem:
-    """A valid line of a pasted list."""
+    """A row of a pasted list, with the values that can be used."""
 
     arguments: dict[str, str]
     command: AddActionItem
     dates: DueDates
     due_timezone: str | None
+    doubts: dict[str, LazyText]
+    """Why each of the other values cannot be used, by parameter."""
+    full_text: str
+    """The task with the words of those values. It may be too long for a title."""
+    is_for_everyone: bool
 
 
 @frozen

@@ -10,13 +10,14 @@ import pytest
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from bot.contracts.interactions import Form
+from bot.domain.members import Role
 from bot.parse.member_lists import PastedMemberList
 from storage import action_items
 from storage.action_items import ActionItemStatus
 from storage.session import UnitOfWork
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
-from tests.support.scenarios.new_groups import get_main_group_id
+from tests.support.scenarios.new_groups import get_main_group_id, read_memberships
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
@@ -93,7 +94,7 @@ def test_layout_does_not_change_the_people(name: str) -> None:
     pasted = PastedMemberList(ROSTERS[name])
     people = [(person.name, person.email) for row in pasted.rows for person in pasted.parse_row(row)]
     assert people == [("Kaja Berg", "kaja@a.example"), ("Hla Win", "hla@b.example")]
-    assert not pasted.questions
+    assert not pasted.list_unknown_columns()
 
 
 @pytest.mark.parametrize(
@@ -107,6 +108,15 @@ def test_layout_does_not_change_the_people(name: str) -> None:
         ("ben to have it signed by the board", ("Have it signed by the board", "ben", None)),
         ("ben to agree on title, owner, status", ("Agree on title, owner, status", "ben", None)),
         ("Action items, 1 December\nPrint it", ("Print it", None, None)),
+        ("ben to send the minutes of 15 September", ("Send the minutes of 15 September", "ben", None)),
+        ("ben to review chapter 3 tomorrow", ("Review chapter 3 tomorrow", "ben", "2026-12-02")),
+        ("ben to extend the call by two weeks", ("Extend the call by two weeks", "ben", None)),
+        ("Sum up the call on 15 September", ("Sum up the call on 15 September", None, None)),
+        ("Ask the government to reply", ("Ask the government to reply", None, None)),
+        ("Send it to @ben", ("Send it to @ben", None, None)),
+        ("Print it who:ben due:friday", ("Print it", "ben", "2026-12-04")),
+        ("@Pria to ask the hotel by Friday", ("@Pria to ask the hotel", None, "2026-12-04")),
+        ("Task,Owner,Due\nPrint it,Zed,soon,twice", ("Print it (Zed) (soon) (twice)", None, None)),
         ("Check the due dates", ("Check the due dates", None, None)),
         ("ben to read [it](https://a.example) by Friday", ("Read it https://a.example", "ben", "2026-12-04")),
     ],
@@ -150,9 +160,12 @@ async def test_line_that_is_only_a_name_needs_a_preview(world: World) -> None:
         ),
     ],
 )
-async def test_unreadable_date_is_reported_at_its_row(world: World, text: str) -> None:
+async def test_unreadable_date_stays_in_the_title(world: World, text: str) -> None:
     ana, *_ = await create_group(world)
-    assert "Line 2" in (await ana.send(f'/action import "{text}" confirmed:yes', expect="refusal")).text
+    assert "No due date" in (await ana.send(f'/action import "{text}" confirmed:yes')).text
+    title, _, due = (await world.read_db(list_tasks))[-1]
+    assert text.partition("Print it")[2][1:] in title
+    assert due is None
 
 
 @pytest.mark.parametrize("heading", ["", "Aufgabe\tWer\tDeadline\n"])
@@ -162,7 +175,7 @@ async def test_unknown_columns_of_tasks_are_asked_about(world: World, heading: s
     await ana.submit_form(await ana.open_form("/action import"), items=text, expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
-    answers = dict(zip((field.name for field in form.fields[:-1]), ("text", "who", "due"), strict=False))
+    answers = dict(zip((field.name for field in form.fields if field.choices), ("text", "who", "due"), strict=False))
     await ana.submit_form(form, "#main", expect="success", **answers)
     await ana.click("Add all")
     assert await world.read_db(list_tasks) == TASKS
@@ -173,12 +186,6 @@ async def test_list_is_kept_while_its_author_joins(world: World) -> None:
     lines, _ = parse_script('zoe: /action import Print it | Fold it\nzoe: press "Government"')
     steps = [await run_script_line(world.simulation, line) for line in lines]
     assert "Fold it" in steps[-1].text
-
-
-async def test_each_error_of_a_row_is_named(world: World) -> None:
-    ana, *_ = await create_group(world)
-    reply = await ana.send('/action import "Task,Owner,Due\nPrint it,Zed,soon"', expect="refusal")
-    assert reply.text.count("Line 2") == 2
 
 
 def test_markdown_is_read_only_up_to_a_limit() -> None:
@@ -198,13 +205,6 @@ async def test_facilitator_assigns_a_hundred_tasks_in_the_browser(site: Site) ->
     site.world.app.engine.registry.enforces_quotas = True
     ben = await sign_in_as(site, "ben")
     text = "\n".join(f"- ana to review chapter {number} of the annual report by 15 January" for number in range(100))
-    refusal = await ben.click(
-        "Preview",
-        await ben.get("/harmattan/ask/action.import"),
-        expect="refusal",
-        **{"f-items": text.replace("15 J", "45 J")},
-    )
-    assert "Line 100" in refusal.visible_text
     preview = await ben.click(
         "Preview", await ben.get("/harmattan/ask/action.import"), expect="success", **{"f-items": text}
     )
@@ -234,3 +234,68 @@ async def test_error_names_the_option_that_is_too_long(world: World) -> None:
     reply = await ana.send(f'/poll open "Which?" options:"{"a" * 300} | {"b" * 301}"', expect="refusal")
     assert "b" * 3 in reply.text
     assert "a" * 3 not in reply.text
+
+
+@pytest.mark.parametrize(
+    ("text", "role", "stakeholder"),
+    [
+        ("Observers:|Fay", Role.OBSERVER, ""),
+        ("## 2. Co-chairs (2)|Fay", Role.FACILITATOR, ""),
+        ("Chairs:|Eve|Others:|Fay", Role.MEMBER, ""),
+        ("Chair: Eve|Fay", Role.MEMBER, ""),
+        ("Observers:|Eve|Europe:|Fay", Role.OBSERVER, ""),
+        ("Observers:|Eve|Board members:|Fay", Role.MEMBER, ""),
+        ("Observers:|Government|Eve|Civil society|Fay", Role.OBSERVER, "Civil society"),
+        ("Government:|Fay, academia", Role.MEMBER, "academia"),
+        ("Non-voting members:|Fay", Role.OBSERVER, ""),
+        ("Observateurs|Fay", Role.OBSERVER, ""),
+        ("Name,Company|Eve,Reef|Observers,|Fay,Pano", Role.OBSERVER, ""),
+        ("Name,Role|Fay,Adviser", Role.OBSERVER, ""),
+        ("Fay <fay@a.example> (observer)", Role.OBSERVER, ""),
+        ("Fay, observr", Role.OBSERVER, ""),
+        ("Observer: Fay", Role.OBSERVER, ""),
+        ("Observers: Eve, Fay", Role.OBSERVER, ""),
+        ("Government: Fay", Role.MEMBER, "Government"),
+        ("Name,Email|Fay,fay@nowhere", Role.MEMBER, ""),
+        ("Fay, liaison", Role.OBSERVER, ""),
+    ],
+)
+def test_headings_apply_and_unknown_roles_give_no_vote(text: str, role: Role, stakeholder: str) -> None:
+    pasted = PastedMemberList(text)
+    person = pasted.parse_row(pasted.rows[-1])[-1]
+    assert (person.name, person.role, person.stakeholder) == ("Fay", role, stakeholder)
+
+
+async def test_roster_with_unclear_terms_is_invited(site: Site) -> None:
+    (case,) = json.loads(FILE.with_name("a-roster-with-terms.json").read_text(encoding="utf-8"))["cases"]
+    ana = await create_web_group(site)
+    preview = await ana.submit_form(await ana.open_form("/member import"), list=case["pasted"])
+    assert "January 2026 - December 2027" in preview.text
+    assert " and ".join(person["name"] for person in case["invited"]) in (await ana.click("Send invitations")).text
+
+
+async def test_known_column_is_ignored_from_the_preview(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/member import Name, Role | Fay, Engineer")
+    await ana.click("Edit list", expect="prompt")
+    assert isinstance(world.last_response, Form)
+    await ana.submit_form(world.last_response, "#main", expect="success", **{"columns role=": "ignore"})
+    await ana.click("Save")
+    assert (await read_memberships(world))["Fay"].role is Role.MEMBER
+
+
+async def test_shortened_preview_begins_with_the_marked_rows(world: World) -> None:
+    ana, *_ = await create_group(world)
+    preview = await ana.send(f"/action import {'Print it | ' * 25} Zed: fold it")
+    assert preview.text.index("fold it") < preview.text.index("Print it")
+
+
+async def test_long_task_keeps_its_words_in_a_note(world: World) -> None:
+    await import_tasks(world, f"Read {'and read ' * 40}the annex", 1)
+    assert "annex" in (await world.get_actor("ana").send("/action show A-1")).text
+
+
+async def test_lettered_option_is_chosen_by_its_text(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll "Which?" "a) Tea" "b) Coffee"')
+    assert "b) Coffee" in (await ana.send("/vote P-1 coffee")).text

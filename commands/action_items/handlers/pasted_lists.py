@@ -6,11 +6,11 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import ButtonRow, ButtonStyle, Heading
+from bot.blocks import ButtonRow, ButtonStyle, Heading, Part
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, FormRequired
 from bot.framework import drafts
-from bot.framework.buttons import make_continue_button, make_edit_draft_button
+from bot.framework.buttons import make_cancel_button, make_continue_button, make_edit_draft_button
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, SKIP_CONFIRMATION_PARAM, get_signature
@@ -61,7 +61,7 @@ def import_action_items(ctx: Context, command: ImportActionItems) -> Reply:
     """Preview a list of action items, or add them all once it is confirmed.
 
     Raises:
-        CommandError: The list is too long, or has bad lines. Each is named, and nothing is saved.
+        CommandError: The list is empty or too long.
         FormRequired: The list has a column whose meaning is unknown.
     """
     _require_unused_preview(ctx)
@@ -105,7 +105,15 @@ def _finish_import(ctx: Context, lines: list[PastedItem], keys: list[str]) -> Re
     deadline = min((line.dates.due_at for line in lines if line.dates.due_at), default=None)
     planned = forecast.make_forecast(ctx, sorted(person_ids), policies.ASSIGNMENT, deadline=deadline)
     line = Plural("{n} action item added.", "{n} action items added.", n=len(keys))
-    return Reply(planned.confirm(line, make_undo_buttons(ctx, ImportActionItems, ImportedItems(keys))))
+    unseen = [] if ctx.request.draft_key else [item for item in lines if item.doubts]  # There was no preview.
+    return Reply.from_parts(
+        planned.confirm(line, make_undo_buttons(ctx, ImportActionItems, ImportedItems(keys))),
+        _render_rows(ctx, unseen) if unseen else None,
+    )
+
+
+def _render_rows(ctx: Context, items: list[PastedItem]) -> Part:
+    return cards.render_pasted_items(items, ctx.now, is_complete=ctx.tx.capabilities.get(ctx.account).renders_web_pages)
 
 
 def _require_unused_preview(ctx: Context) -> None:
@@ -126,10 +134,12 @@ def _make_preview(
     }
     key = drafts.save_draft(ctx, signature, arguments, [(SKIP_CONFIRMATION_PARAM, f"{ENTITY_KEY_PREFIX}yes")])
     add = make_continue_button(Text("Add all"), key, style=ButtonStyle.PRIMARY)
-    edit = make_edit_draft_button(Text("Keep editing"), drafts.save_draft(ctx, signature, arguments))
+    edit = make_edit_draft_button(Text("Edit list"), drafts.save_draft(ctx, signature, arguments))
+    marked_count = sum(bool(line.doubts) for line in lines)
     return Reply.from_parts(
         Heading(Plural("Add {n} action item?", "Add {n} action items?", n=len(lines))),
-        cards.render_pasted_items(lines, ctx.now),
+        Plural("Check the {n} marked row.", "Check the {n} marked rows.", n=marked_count) if marked_count else None,
+        _render_rows(ctx, lines),
         [*pasted.describe_ignored()],
-        ButtonRow((add, edit)),
+        ButtonRow((add, edit, make_cancel_button(Text("Cancel")))),
     )

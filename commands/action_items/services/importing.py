@@ -1,49 +1,92 @@
-"""Reading the action items of a pasted list. Each row becomes the arguments of `/action add`."""
+"""Reading the action items of a pasted list. Each row becomes the arguments of `/action add`.
+
+No row refuses a list. A value that cannot be used stays empty, its words stay in the title, and the preview says why.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from datetime import datetime, timedelta
 from hashlib import sha256
+from textwrap import wrap
 from typing import ClassVar, Final
 
-from bot.contracts.arguments import quote_argument
-from bot.dates.predicates import is_date, is_time_only, resembles_date_word
+from bot.contracts.arguments import join_list
+from bot.dates.durations import parse_calendar_offset
+from bot.dates.predicates import (
+    START_DATE_PREPOSITIONS,
+    TOPIC_PREPOSITIONS,
+    WORDS_MEANING_OF,
+    is_date,
+    is_date_or_recurrence,
+    is_time_only,
+    is_unambiguous_date,
+    resembles_date_word,
+)
 from bot.errors import CommandError, ErrorCode, invalid_argument_error, require_valid_fields
 from bot.framework.signature import get_signature
-from bot.i18n import Text
-from bot.parse.binder import bind_tokens
-from bot.parse.matchers import is_mention, match_people
-from bot.parse.pasted_lists import PEOPLE_TITLE_WORDS, TICK, PastedList, Row, index_headings
+from bot.frozen import frozen
+from bot.i18n import LazyText, Text
+from bot.i18n.input_words import compile_localized_pattern
+from bot.parse.matchers import MAX_WORDS_PER_VALUE, NAME_SEPARATOR_PATTERN, is_mention, match_people
+from bot.parse.pasted_lists import (
+    PEOPLE_TITLE_WORDS,
+    SURPLUS_COLUMN,
+    TICK,
+    PastedList,
+    Row,
+    index_headings,
+    label_cells,
+)
 from bot.parse.resolver import validate_arguments
-from bot.parse.tokenizer import UnclosedQuoteError, tokenize_line
-from bot.parse.usage import make_unbound_tokens_error
 from bot.parse.values import convert_arguments
 from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import capitalize_first
+from bot.rendering.truncation import truncate_text
 from commands.action_items import permissions, selectors
-from commands.action_items.commands import NOBODY, AddActionItem, AssignedMembers
+from commands.action_items.commands import MAX_NOTE_LENGTH, MAX_NOTES_PER_ITEM, NOBODY, AddActionItem, AssignedMembers
 from commands.action_items.domain import PastedItem
-from commands.action_items.services import due_dates, lifecycle
+from commands.action_items.services import due_dates, lifecycle, notes
 from commands.common.context import Context
+from storage.db.normalize import normalize_name
+from storage.groups.tables import StakeholderGroup
 
 MAX_PASTED_ITEMS: Final = 100
 """It bounds the length of the preview."""
-_MAX_LINE_LENGTH: Final = 500
+_MAX_TITLE_LENGTH: Final = 300
 _MAX_QUOTED_LENGTH: Final = 60
-_LEADING_NAMES: Final = re.compile(r'(?P<names>[^:"“]{1,200}?)(?P<separator>: | to | will | [-–—] )(?P<task>.+)')
-_DEADLINE: Final = re.compile(
-    r"(?i)(?P<task>.*[^ ,;(–—-])[ ,;(–—-]+"
-    r"(?P<word>due by|due date:|due(?! to | date| diligence| process| course)|deadline(?=:)|(?<!due )by):?"
-    r" (?P<date>[^ ():]+(?: [^ ():]+){0,2})\)?"
+_LEADING_NAMES: Final = re.compile(r'(?P<names>[^:"“]{1,200}?)(?:: | to | will | [-–—] )')
+_LEADING_MENTIONS: Final = re.compile(
+    r"(?P<names><?@[^\s,:'’]+(?:,?(?: and| &)? <?@[^\s,:'’]+)*+):? (?!and |& )(?:to |will )?"
 )
-_ASSIGNEE_PLACEHOLDER: Final = "@assignee"
-"""Stands for the names in a sentence, because a typed command recognises only mentions."""
+_MAX_NAMES: Final = 20
+"""It bounds the queries for one row."""
+_NAMED_VALUE: Final = re.compile(r' (\w+):("[^"]+"|[^\s"]+)$')
+_TRAILING_MENTIONS: Final = re.compile(r"(?<! to)(?<! with)(?<! for)(?<! from)(?<! and)(?<!,)(?: <?@[^\s'’]+){1,20}$")
+_DEADLINE: Final = re.compile(
+    r"(?i)(?P<task>.*[^ ,;(\[–—-])[ ,;(\[–—-]{1,5}"
+    r"(?P<word>(?:due by|due date|deadline|due):|(?:due by|due(?! to )|(?<!due )by) )"
+    r" ?(?P<date>[^()\[\]]{1,60}(?:\(.{1,60}\))?)[)\]]?"
+)
+_TOPIC_WORDS: Final = START_DATE_PREPOSITIONS | WORDS_MEANING_OF | TOPIC_PREPOSITIONS | {"for", "to", "after", "dated"}
+"""A date after one of these is not a deadline: "the minutes of 15 September"."""
+_MAX_TIME_TO_IMPLIED_DATE: Final = timedelta(days=180)
+"""Without "by", a later day probably means the one that has passed: "summarise the call on 15 September"."""
 _BLANK_CELL: Final = re.compile(r"(?i)\W*|n/a|none|unassigned")
 _FINISHED_STATUS: Final = re.compile(
     r"(?i)done|closed|completed?|resolved|cancell?ed|won't do|fait|terminée?|hecho|completad[oa]|feito|concluíd[oa]"
     r"|готово|выполнено|已?完成|مكتمل"
 )
+
+
+@frozen
+class _Part:
+    """Some words of a row. They leave the title if their argument for a parameter can be used."""
+
+    words: str
+    param: str = ""
+    argument: str = ""
 
 
 class PastedActionItems(PastedList):
@@ -97,7 +140,7 @@ class PastedActionItems(PastedList):
         return max(widths) if 3 * len(widths) > len(self.rows) else 0
 
     def _is_skipped(self, row: Row) -> bool:
-        values = dict(zip(self.columns, row.cells, strict=False))
+        values = label_cells(self.columns, row.cells)
         return bool(
             re.search(rf"{TICK}|^(?i:{PEOPLE_TITLE_WORDS})", row.marker)
             or re.fullmatch("~~[^~]*~~", values.get("text", ""))
@@ -109,25 +152,16 @@ def plan_import(ctx: Context, pasted: PastedActionItems) -> list[PastedItem]:
     """Check every row of a list, without saving anything.
 
     Raises:
-        CommandError: The list is empty or too long, or has invalid rows. Each of them is named.
+        CommandError: The list is empty or too long.
     """
     if not 0 < len(pasted.rows) <= MAX_PASTED_ITEMS:
         message = Text("Enter from 1 to {maximum} action items, one on each line.", maximum=MAX_PASTED_ITEMS)
         raise invalid_argument_error("items", join_lines(message, *pasted.describe_ignored()))
     items: list[PastedItem] = []
-    problems = []
     for row in pasted.rows:
-        try:
-            arguments = _bind_cells(pasted, row) if pasted.columns else _bind_sentence(ctx, row.text)
-            items.append(_make_item(ctx, arguments, items))
-        except CommandError as error:
-            line = row.text[:_MAX_QUOTED_LENGTH]
-            problems += [
-                Text("Line {number}, “{line}”: {problem}", number=row.number, line=line, problem=problem)
-                for problem in [field.text for field in error.field_errors] or [error.text]
-            ]
-    if problems:
-        raise invalid_argument_error("items", join_lines(*problems[:MAX_PASTED_ITEMS], Text("Nothing was saved.")))
+        parts = _split_cells(pasted, row) if pasted.columns else _split_sentence(ctx, row.text)
+        assigned = sum(any(member.person_id != ctx.person_id for member in item.command.who or ()) for item in items)
+        items.append(_make_item(ctx, parts, assigned))
     return items
 
 
@@ -140,105 +174,184 @@ def save_batch(ctx: Context, items: Sequence[PastedItem], start: int) -> list[st
     batch_id = f"import {ctx.request.draft_key or ctx.request.id} {start} {digest}"
     if (saved := ctx.tx.find_stored_reply(batch_id)) is not None:
         return saved.split()
-    keys = [lifecycle.add_item(ctx, _make_command(ctx, item.arguments)).key for item in items]
+    keys = [_save_item(ctx, item) for item in items]
     ctx.tx.store_reply(batch_id, ctx.now, " ".join(keys))
     return keys
 
 
+def _save_item(ctx: Context, pasted: PastedItem) -> str:
+    item = lifecycle.add_item(ctx, _make_command(ctx, pasted.arguments))
+    if len(pasted.full_text) > _MAX_TITLE_LENGTH:
+        for text in wrap(pasted.full_text, MAX_NOTE_LENGTH, max_lines=MAX_NOTES_PER_ITEM):
+            notes.add_note(ctx, item, text)
+    return item.key
+
+
 def _make_command(ctx: Context, arguments: dict[str, str]) -> AddActionItem:
     signature = get_signature(AddActionItem)
-    values, missing, errors = convert_arguments(signature, {"who": NOBODY} | arguments)
+    values, _, errors = convert_arguments(signature, {"who": NOBODY} | arguments)
     require_valid_fields(errors)
-    if missing:
-        raise CommandError(Text("Say what needs to be done."))
-    command = AddActionItem(**validate_arguments(ctx, signature, values))
+    command = AddActionItem(**{"text": "…"} | validate_arguments(ctx, signature, values))
     if command.decision is not None:
         permissions.require_decision_in_force(ctx, command.decision)
     return command
 
 
-def _make_item(ctx: Context, arguments: dict[str, str], earlier: list[PastedItem]) -> PastedItem:
+def _make_item(ctx: Context, parts: Sequence[_Part], assigned_count: int) -> PastedItem:
+    """Try a row's values one by one. `assigned_count` is how many earlier rows are for other people."""
+    arguments: dict[str, str] = {}
+    doubts: dict[str, LazyText] = {}
+    for part in (part for part in parts if part.param):
+        try:
+            arguments[part.param] = (
+                _check_assignees(ctx, part.argument, assigned_count)
+                if part.param == "who"
+                else _check_value(ctx, part, arguments)
+            )
+        except CommandError as error:
+            doubts[part.param] = error.text
+    text = "".join(part.words for part in parts if part.param not in arguments).strip(" ,;:-–|")
+    text = capitalize_first(text) if "who" not in doubts else text
+    if len(text) > _MAX_TITLE_LENGTH:
+        doubts["text"] = Text("The title is shortened. A note will have the full text.")
+    arguments["text"] = truncate_text(text, _MAX_TITLE_LENGTH)
     command = _make_command(ctx, arguments)
-    selectors.find_source_poll(ctx, command)
-    members = command.who or AssignedMembers()
-    assigned = sum(any(member.person_id != ctx.person_id for member in item.command.who or ()) for item in earlier)
-    permissions.require_can_assign_to(ctx, members, is_mediation=False, unsaved_count=assigned)
-    dates = due_dates.make_due_dates(ctx, command, [member.participant_number for member in members])
-    return PastedItem(arguments, command, dates, due_dates.find_due_day_timezone(ctx, dates))
-
-
-def _bind_cells(pasted: PastedActionItems, row: Row) -> dict[str, str]:
-    arguments = {
-        column: cell
-        for column, cell in pasted.get_values(row).items()
-        if column in pasted.column_labels and not _BLANK_CELL.fullmatch(cell)
-    }
-    if due := arguments.get("due"):
-        _require_day(due)
-        # Trackers export a day as its midnight, and Jira writes it as 05/Oct/27.
-        due = re.sub(r"(?i)[ T](?:12:00(?::00)? AM|0?0:00[:.0]*Z?)$", "", due)
-        arguments["due"] = re.sub(r"/([^\W\d]+)/", r"-\1-", due)
-    return arguments
-
-
-def _bind_sentence(ctx: Context, line: str) -> dict[str, str]:
-    """Read a line as `/action add` does. It may begin with names, as minutes do. Without any, nobody is assigned."""
-    if len(line) > _MAX_LINE_LENGTH:
-        raise CommandError(Text("This line is too long. Please shorten it."))
-    line = " ".join(line.split()).rstrip(".;")
-    names = "" if "@" in line or re.search(r"\b(?:who|assignee|user):", line) else NOBODY
-    match = _LEADING_NAMES.fullmatch(line)
-    if match and _is_assignee_list(ctx, match["names"], match["separator"]):
-        names = match_people(match["names"].split()) or match["names"]
-        line = match["task"]
-    if (deadline := _DEADLINE.fullmatch(line)) and _is_meant_as_date(deadline["word"], deadline["date"]):
-        # As a named argument, a date that cannot be read is reported, and does not remain in the task.
-        line = f"{deadline['task']} due:{quote_argument(deadline['date'])}"
-    arguments = _bind_line(f"{_ASSIGNEE_PLACEHOLDER} {line}" if names else line)
-    text = arguments.get("text", "").rstrip(" ,;:-–|")
-    if "who" not in arguments and any(map(is_mention, text.split())):
-        example = Text("Ben to draft the summary by Friday")
-        raise CommandError(Text("The assignee or the due date is unclear. Try “{example}”.", example=example))
-    who = arguments.get("who", NOBODY).replace(_ASSIGNEE_PLACEHOLDER, names)
-    return arguments | {"text": capitalize_first(text), "who": who}
-
-
-def _bind_line(line: str) -> dict[str, str]:
-    signature = get_signature(AddActionItem)
-    try:
-        binding = bind_tokens(signature, tokenize_line(line))
-    except UnclosedQuoteError as error:
-        raise CommandError(Text("Please add the closing quotation mark.")) from error
-    if binding.unbound_tokens:
-        raise CommandError(make_unbound_tokens_error(signature, binding).text)
-    if (due := binding.arguments.get("due")) and not re.search(rf'(?:by |due:"?){re.escape(due)}', line):
-        _require_day(due)
-    return binding.arguments
-
-
-def _require_day(due: str) -> None:
-    """Refuse a time alone, which would mean today. It may be what is left of a date that was not understood."""
-    if is_time_only(due):
-        raise CommandError(Text("“{input}” is not a valid date. Use the format 2028-12-31.", input=due))
-
-
-def _is_meant_as_date(word: str, phrase: str) -> bool:
-    """Tell "by frday" from "by the board"."""
-    words = re.findall(r"\b[^\W\d]+", phrase)
-    return (
-        word.casefold() != "by"
-        or is_date(phrase)
-        or bool(PastedActionItems.value_pattern.search(phrase))
-        or any(map(resembles_date_word, words[-1:]))
+    dates = due_dates.make_due_dates(ctx, command, [member.participant_number for member in command.who or ()])
+    is_for_everyone = any(part.param == "who" and selectors.means_everyone(part.argument) for part in parts)
+    return PastedItem(
+        arguments, command, dates, due_dates.find_due_day_timezone(ctx, dates), doubts, text, is_for_everyone
     )
 
 
-def _is_assignee_list(ctx: Context, text: str, separator: str) -> bool:
-    """Tell "Ben to write" from "Write to Ben". An ambiguous name counts, so that it is reported."""
-    if match_people(text.split()) or (separator == ": " and not text.casefold().endswith(("due", "deadline"))):
-        return True
+def _check_assignees(ctx: Context, text: str, assigned_count: int) -> str:
+    """Return the argument for a row's names, or raise `CommandError`. The preview confirms a task for everyone."""
+    names = _split_names(ctx, text)
+    if unknown := next((name for name in names if not _is_assignee(ctx, name)), None):
+        name = truncate_text(unknown.removeprefix("@"), _MAX_QUOTED_LENGTH)
+        raise CommandError(Text("No member is called “{name}”.", name=name))
+    is_everyone = any(map(selectors.means_everyone, names))
+    argument = selectors.format_assignee_numbers(selectors.list_everyone(ctx)) if is_everyone else join_list(names)
+    members = _make_command(ctx, {"who": argument}).who or AssignedMembers()
+    permissions.require_can_assign_to(ctx, members, is_mediation=False, unsaved_count=assigned_count)
+    return argument
+
+
+def _check_value(ctx: Context, part: _Part, arguments: dict[str, str]) -> str:
+    """Return a part's argument, or raise `CommandError` unless it can be used together with the earlier ones."""
+    words = truncate_text(part.argument, _MAX_QUOTED_LENGTH)
+    unclear = CommandError(Text("“{input}” is unclear.", input=words))
+    # A time alone would mean today. It may be what is left of a date that was not understood.
+    if part.param == "due" and is_time_only(part.argument):
+        raise unclear
     try:
-        selectors.resolve_assignees(ctx, text, is_key=False)
+        command = _make_command(ctx, arguments | {part.param: part.argument})
+    except CommandError as error:
+        raise unclear from error  # The error itself may be a question, which a preview cannot ask.
+    if not part.words and isinstance(command.due, datetime) and command.due - ctx.now > _MAX_TIME_TO_IMPLIED_DATE:
+        raise unclear
+    selectors.find_source_poll(ctx, command)
+    due_dates.make_due_dates(ctx, command, [member.participant_number for member in command.who or ()])
+    return part.argument
+
+
+def _split_cells(pasted: PastedActionItems, row: Row) -> list[_Part]:
+    cells = {
+        column: cell
+        for column, cell in label_cells(pasted.columns, row.cells).items()
+        if not _BLANK_CELL.fullmatch(cell)
+    }
+    # Trackers export a day as its midnight, and Jira writes it as 05/Oct/27.
+    due = re.sub(r"(?i)[ T](?:12:00(?::00)? AM|0?0:00[:.0]*Z?)$", "", cells.get("due", ""))
+    arguments = cells | {"due": re.sub(r"/([^\W\d]+)/", r"-\1-", due)}
+    columns = [column for column in ("who", "due", "workstream", SURPLUS_COLUMN) if column in cells]
+    return [
+        _Part(cells.get("text", row.text)),
+        *(_Part(f" ({cells[column]})", column, arguments[column]) for column in columns),
+    ]
+
+
+def _split_sentence(ctx: Context, line: str) -> list[_Part]:
+    """Split a line into names, task, due date and values such as `each:no`. Without names, nobody is assigned."""
+    task = " ".join(line.split()).rstrip(".;")
+    start: list[_Part] = []
+    end: list[_Part] = []
+    params = {
+        name: param.name
+        for param in get_signature(AddActionItem).params
+        if not (param.required or param.type.hidden)
+        for name in (param.name, *param.type.other_names)
+    }
+    while (named := _NAMED_VALUE.search(task)) and named[1] in params:
+        end.insert(0, _Part(named[0], params.pop(named[1]), named[2].strip('"')))
+        task = task[: named.start()]
+    given = {part.param for part in end}
+    if "who" not in given and (names := _find_leading_names(ctx, task)):
+        start.append(names)
+        task = task.removeprefix(names.words)
+    if "due" not in given and (due := _find_deadline(task) or _find_trailing_date(task)):
+        end.insert(0, due)
+        task = task.removesuffix(due.words)
+    if "who" not in given and not start and (mentions := _TRAILING_MENTIONS.search(task)):
+        end.insert(0, _Part("", "who", mentions[0].strip()))  # The task may need them: "Thank @ben".
+    return [*start, _Part(task), *end]
+
+
+def _find_leading_names(ctx: Context, line: str) -> _Part | None:
+    """Tell "Ben to write" from "Write to Ben"."""
+    for match in filter(None, (_LEADING_MENTIONS.match(line), _LEADING_NAMES.match(line))):
+        is_label = match[0].endswith(": ") and not match["names"].casefold().endswith(("due", "deadline"))
+        if is_label or any(is_mention(name) or _is_assignee(ctx, name) for name in _split_names(ctx, match["names"])):
+            return _Part(match[0], "who", match["names"])
+    return None
+
+
+def _split_names(ctx: Context, text: str) -> list[str]:
+    """Split a list of names, unless it is one name, such as "Science and academia"."""
+    names = compile_localized_pattern(f"{NAME_SEPARATOR_PATTERN}|[/;]").split(
+        match_people(text.split()) or text, maxsplit=_MAX_NAMES
+    )
+    return (
+        [text] if names[1:] and "," not in text and _is_assignee(ctx, text) else [*filter(None, map(str.strip, names))]
+    )
+
+
+def _is_assignee(ctx: Context, name: str) -> bool:
+    """Return whether a name is known, even if ambiguous. "Ask the government" does not name a stakeholder group."""
+    try:
+        named = selectors.resolve_assignees(ctx, name, is_key=False).named
     except CommandError as error:
         return error.code is not ErrorCode.NOT_FOUND
-    return True
+    return all(entry.normalized_name == normalize_name(name) for entry in named if isinstance(entry, StakeholderGroup))
+
+
+def _find_deadline(task: str) -> _Part | None:
+    """Find a date after "by" or "due". Tell "by frday" from "by the board" and "extend it by two weeks"."""
+    match = _DEADLINE.fullmatch(task)
+    if match is None or (match["word"] == "by " and parse_calendar_offset(match["date"])):
+        return None
+    date = match["date"]
+    is_set_off = match["word"].endswith(":") or match.end("date") < len(task)
+    resembles_date = any(
+        word[0].isdecimal() or resembles_date_word(word) for word in date.removeprefix("the ").split()[:1]
+    )
+    return (
+        _Part(task[match.end("task") :], "due", date)
+        if is_set_off or resembles_date or is_date_or_recurrence(date)
+        else None
+    )
+
+
+def _find_trailing_date(task: str) -> _Part | None:
+    """Find a date at the end. Its words may belong to the task too, so they stay unless they are set off from it."""
+    words = task.split()
+    for index in range(max(1, len(words) - MAX_WORDS_PER_VALUE), len(words)):
+        previous, first, *rest = words[index - 1 :]
+        ending = " ".join(words[index:])
+        date = ending.strip("()[]")
+        # In "section 4.2" and "chapter 3 tomorrow", the number belongs to the task.
+        is_numbering = re.fullmatch(r"[\d.-]{1,7}", first) and (not rest or is_unambiguous_date(" ".join(rest)))
+        if not is_numbering and is_date_or_recurrence(date):
+            is_set_off = first[0] in "([" or previous[-1] in ",-–—" or is_mention(previous)
+            is_topic = previous.casefold() in _TOPIC_WORDS or first.casefold() in _TOPIC_WORDS | {"by"}
+            return None if is_topic else _Part(f" {ending}" if is_set_off else "", "due", date)
+    return None

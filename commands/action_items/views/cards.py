@@ -18,6 +18,7 @@ from bot.blocks import (
     Part,
     StatusLine,
     Table,
+    mark_warning,
     to_blocks,
 )
 from bot.contracts.interactions import Reply
@@ -37,11 +38,14 @@ from bot.i18n import (
     Text,
     TextArg,
     join_and,
+    to_text,
     verbatim_text,
 )
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import (
     format_hiding_notice,
+    format_overflow_count,
+    join_facts,
     join_lines,
     join_sentences,
     join_with_overflow_count,
@@ -67,6 +71,7 @@ from commands.action_items.domain import DAY, WEEK, Access, ItemSnapshot, Pasted
 from commands.common.delivery.forecast import Forecast
 from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 
+_MAX_PASTED_ITEMS_IN_CHAT = 20
 _MAX_NOTES_IN_CHAT = 5
 """The number of progress notes that the details show. The item's page shows all."""
 _MAX_PROGRESS_MARKS = 12
@@ -140,15 +145,38 @@ def format_series(series: Series | None, now: datetime, timezone: str | None = N
     return Text("Repeats {recurrence}.", recurrence=series.describe(now.date(), timezone)) if series else None
 
 
-def render_pasted_items(lines: Sequence[PastedItem], now: datetime) -> Table:
-    """Render what the lines of a pasted list would add."""
-    rows = []
-    for line in lines:
-        names = ", ".join(member.name for member in line.command.who or ())
-        due = format_due_date(line.dates.due_at, line.due_timezone) if line.dates.due_at else "–"
-        recurrence = format_series(line.dates.series, now)
-        rows.append((Bold(line.command.text), names or Badge(Text("Unassigned")), join_lines(due, recurrence)))
-    return Table((Text("Action item"), Text("Assignee"), Text("Due")), rows)
+def render_pasted_items(items: Sequence[PastedItem], now: datetime, *, is_complete: bool) -> Part:
+    """Render the rows of a pasted list. Unless `is_complete`, a long one is shortened, with its doubtful rows first."""
+    hidden_count = 0 if is_complete else max(0, len(items) - _MAX_PASTED_ITEMS_IN_CHAT)
+    if hidden_count:
+        items = sorted(items, key=lambda item: not item.doubts)[:_MAX_PASTED_ITEMS_IN_CHAT]
+    rows = [
+        (
+            mark_warning(Bold(item.command.text)) if item.doubts else Bold(item.command.text),
+            _describe_pasted_item(item, now),
+        )
+        for item in items
+    ]
+    table = Table((Text("Action item"), Text("Details")), rows, stacks_on_narrow_screens=True)
+    return table, format_overflow_count(hidden_count) if hidden_count else None
+
+
+def _describe_pasted_item(item: PastedItem, now: datetime) -> LazyText:
+    names = [member.name for member in item.command.who or ()]
+    who = (
+        Text("All {n} members", n=len(names))
+        if item.is_for_everyone
+        else join_with_overflow_count(names, MAX_LISTED_NAMES)
+    )
+    labels = {"who": Text("Unassigned."), "due": Text("No due date.")}
+    facts = (
+        who if names else None,
+        None if names or "who" in item.doubts else Badge(Text("Unassigned")),
+        format_due_date(item.dates.due_at, item.due_timezone) if item.dates.due_at else None,
+        format_series(item.dates.series, now),
+        *(join_sentences(labels.get(param), doubt) for param, doubt in item.doubts.items()),
+    )
+    return join_facts(to_text(fact) for fact in facts if fact is not None)
 
 
 def _format_sharing(item: ActionItem) -> Text | None:

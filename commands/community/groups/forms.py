@@ -114,6 +114,7 @@ def _customize_web_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         max_length=MAX_DESCRIPTION_LENGTH,
     )
     form_fields = (
+        *(invitees.questions[index] for index, _ in invitees.list_unknown_columns()),
         replace(fields["name"], label=Text("Group name")),  # The page may also ask for the founder's name.
         about_field,
         replace(
@@ -122,7 +123,7 @@ def _customize_web_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
         fields["rules"],
         question_field,
         people_field,
-        *invitees.questions.values(),
+        *(menu for index, menu in sorted(invitees.questions.items()) if invitees.columns[index]),
         *(replace(fields[name], is_advanced=True) for name in ("quorum", "zone") if form.get_value(name)),
     )
     form = replace(form, title=Text("Create a group"), submit_label=Text("Continue"), fields=form_fields)

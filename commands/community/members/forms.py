@@ -57,7 +57,7 @@ def customize_add_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Fo
 
 
 def customize_import_form(ctx: Context, values: Mapping[str, Any], form: Form) -> Form:
-    """Add a menu for each unknown column."""
+    """Add a menu for each column of a table."""
     pasted = PastedMemberList(values.get("list_", ""), values.get("earlier_columns", ""), values.get("columns", ""))
     return pasted.add_questions(_adapt_to_email_delivery(ctx, form))
 

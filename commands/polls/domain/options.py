@@ -1,6 +1,6 @@
 """Validation of option labels, and matching of a voter's text to an option.
 
-A voter can type an option's label or its number. Case, accents and emoji are
+A voter can type an option's label, its letter or its number. Case, accents and emoji are
 ignored. An option key such as `#2` always refers to the option with that number.
 """
 
@@ -18,7 +18,7 @@ from bot.contracts.arguments import split_list
 from bot.domain.polls.choices import format_option_key, list_option_keys, names_option, parse_option_key
 from bot.domain.polls.methods import ABSTAIN, BallotType
 from bot.i18n.input_words import compile_localized_pattern, list_poll_option_spellings, make_keyword_set
-from bot.parse.lists import parse_list
+from bot.parse.lists import parse_list, split_letter
 
 
 class ChoiceErrorCode(StrEnum):
@@ -169,6 +169,7 @@ def means_abstention(text: str) -> bool:
 
 def _is_abstention(label: str) -> bool:
     """Return whether a stored option replaces the abstention. Further words would change the ballots of open polls."""
+    _, label = split_letter(label)
     return matches_fixed_choice(label, ABSTAIN) or normalize_without_emoji_or_punctuation(label) in (
         "abstention",
         "no opinion",
@@ -183,7 +184,7 @@ def list_matching_option_keys(options: Sequence[str], text: str) -> tuple[str, .
     """Return the keys of the options whose label matches the text.
 
     Only the closest matches are returned. The comparison ignores case at first, then also accents, then
-    emoji, and finally surrounding punctuation.
+    emoji, and finally surrounding punctuation. Failing that, either half of `b) Translate it` matches.
     """
     for normalize in (
         _normalize_case,
@@ -196,7 +197,9 @@ def list_matching_option_keys(options: Sequence[str], text: str) -> tuple[str, .
             format_option_key(index) for index, label in enumerate(options) if normalize(label) == normalized
         ):
             return matches
-    return ()
+    return sort_choices(
+        _filter_options(options, lambda label: normalized in map(normalize, filter(None, split_letter(label))))
+    )
 
 
 def parse_option_list(options: Sequence[str], text: str) -> list[str]:
@@ -294,12 +297,12 @@ def list_custom_options(options: tuple[str, ...]) -> tuple[str, ...]:
 
 def means_yes(option: str) -> bool:
     """Return whether an option is a word for "yes"."""
-    return normalize_label(option) in _YES_NO_KEYWORDS["yes"]
+    return normalize_label(split_letter(option)[1]) in _YES_NO_KEYWORDS["yes"]
 
 
 def is_yes_no_options(options: tuple[str, ...]) -> bool:
     """Return whether the options are just yes and no, with or without abstain."""
-    labels = {normalize_label(option) for option in options if not means_abstention(option)}
+    labels = {normalize_label(split_letter(option)[1]) for option in options if not means_abstention(option)}
     choices = {choice for label in labels for choice, keywords in _YES_NO_KEYWORDS.items() if label in keywords}
     return {"yes", "no"} <= choices and all(
         any(label in keywords for keywords in _YES_NO_KEYWORDS.values()) for label in labels

@@ -80,21 +80,19 @@ async def test_pasted_list_is_saved_once_after_its_preview(world: World) -> None
     ana, *_ = await create_group(world)
     lines = "- Ben to draft it by Friday.\n\n2. Write to the regulator\nBook a room @cleo @dan 10 dec"
     preview = await ana.submit_form(await ana.open_form("/action import"), items=lines)
-    assert re.search("Draft it +ben +Fri 4 Dec", preview.text)
+    assert re.search("Draft it +ben · Fri 4 Dec", preview.text)
     assert re.search("Write to the regulator +.Unassigned", preview.text)
     await ana.send("/action show A-1", expect="refusal")
     assert "3 action items added" in (await ana.click("Add all")).text
     await ana.click("Add all", expect="refusal")
 
 
-async def test_pasted_list_with_bad_lines_names_them_and_saves_nothing(world: World) -> None:
+async def test_pasted_list_without_a_preview_names_its_doubtful_rows(world: World) -> None:
     ana, *_ = await create_group(world)
-    bad = ["@zed to sing", "Zed: dance", "Ben to run by 30 feb", "Ben to run by frday", "@ben", "Jump @ben someday"]
-    reply = await ana.send("/action import confirmed:yes Ben to draft it\n" + "\n".join(bad), expect="refusal")
-    for number, line in enumerate(bad, 2):
-        assert f"Line {number}, “{line}”" in reply.text
-    assert "Line 1" not in reply.text
-    await ana.send("/action show A-1", expect="refusal")
+    doubtful = ["@zed to sing", "Zed: dance", "Run by 30 feb", "Run by frday"]
+    reply = await ana.send("/action import confirmed:yes Ben to draft it\n" + "\n".join(doubtful))
+    assert "5 action items added" in reply.text
+    assert all(f"! {line}" in reply.text for line in doubtful)
 
 
 async def test_form_keeps_an_untouched_due_date_and_removes_an_emptied_one(world: World) -> None:

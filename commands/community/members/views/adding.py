@@ -5,25 +5,38 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Quote, StatusLine, Table, Tone
+from bot.blocks import (
+    Block,
+    ButtonRow,
+    ButtonStyle,
+    Footnote,
+    Heading,
+    Paragraph,
+    Quote,
+    StatusLine,
+    Table,
+    Tone,
+    mark_warning,
+    to_blocks,
+)
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile, Role
 from bot.errors import CommandError, ErrorCode, FieldError
-from bot.framework.buttons import make_continue_button, make_edit_draft_button
+from bot.framework.buttons import make_cancel_button, make_continue_button, make_edit_draft_button
 from bot.framework.calls import format_arguments
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, TextArg, verbatim_text
 from bot.parse.member_lists import ListedPerson, PastedMemberList
-from bot.rendering.phrases import join_commas, join_facts, join_lines
+from bot.rendering.phrases import format_overflow_count, join_commas, join_facts, join_lines, join_sentences
 from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, format_term_end
 from commands.community.members.commands import ImportMembers
-from commands.community.members.domain import PlannedMembership
+from commands.community.members.domain import ImportEntry, PlannedMembership
 from commands.community.members.views.labels import format_names
 from storage.groups.tables import StakeholderGroup
 
 MAX_CHAT_PREVIEW_ROWS = 3
-MAX_LISTED_ERRORS = 5
-"""The number of invalid lines that are described. Any others are counted."""
+MAX_CHAT_WARNINGS = 10
+"""The number of doubtful or invalid lines that a chat describes. Any others are counted."""
 
 
 MAX_ERRORS_PER_REFUSAL = 15
@@ -41,7 +54,7 @@ def render_members_added(
     name_only_count: int = 0,
     skipped_count: int = 0,
     changed: Sequence[str] = (),
-    expiry_offer: tuple[Block, ...] = (),
+    footer: tuple[Block, ...] = (),
 ) -> Reply:
     """Render who was added, and who was not.
 
@@ -55,7 +68,7 @@ def render_members_added(
         name_only_count: How many people on a pasted list have no account yet.
         skipped_count: How many lines of a pasted list were invalid.
         changed: The members whose term, role, region or affiliation was updated.
-        expiry_offer: The offer to end expired terms of office.
+        footer: What follows, such as the offer to end expired terms of office.
     """
     label = Bold(Text("Added:"))
     texts = list[LazyText]()
@@ -100,7 +113,7 @@ def render_members_added(
             )
         )
     return Reply.from_parts(
-        join_facts(texts), (StatusLine(None, warning, Tone.WARNING) for warning in warnings), expiry_offer
+        join_facts(texts), (StatusLine(None, warning, Tone.WARNING) for warning in warnings), footer
     )
 
 
@@ -125,6 +138,7 @@ def render_import_preview(
     draft: str,
     pasted: PastedMemberList,
     left_out: Sequence[ListedPerson],
+    doubtful: Sequence[ImportEntry],
     *,
     note: str | None,
     as_table: bool,
@@ -141,6 +155,7 @@ def render_import_preview(
         draft: The key of the saved command.
         pasted: The list.
         left_out: The people whom it marks as inactive.
+        doubtful: The entries with a value that could not be used.
         note: The personal line for the invitations.
         as_table: Whether to show every row in a table, for which only a web page has room.
         is_forming: Whether the group is still being set up.
@@ -148,11 +163,9 @@ def render_import_preview(
     title = Plural("Invite {n} person to {group}?", "Invite {n} people to {group}?", n=len(invited), group=group.name)
     has_addresses = any(row.email_address for row in invited)
     blocks: list[Block] = [Heading(title if has_addresses else Text("Save this list?"))]
-    error_lines = _list_error_lines(errors)
-    if as_table:  # Errors come first.
-        blocks += [*map(Paragraph, error_lines), *((_render_table(invited),) if invited else ())]
-    elif invited or error_lines:
-        blocks.append(Paragraph(join_lines(*_group_by_stakeholder(invited), *error_lines)))
+    blocks += render_import_warnings(doubtful, errors, is_complete=as_table)
+    if invited:
+        blocks.append(_render_table(invited) if as_table else Paragraph(join_lines(*_group_by_stakeholder(invited))))
     if pasted.is_table and invited and not as_table:
         blocks += (
             Paragraph(Text("Preview of the first rows:")),
@@ -173,7 +186,9 @@ def render_import_preview(
         format_arguments(partial(ImportMembers, send=True)),
         style=ButtonStyle.PRIMARY,
     )
-    blocks.append(ButtonRow((send, make_edit_draft_button(Text("Edit list"), draft))))
+    blocks.append(
+        ButtonRow((send, make_edit_draft_button(Text("Edit list"), draft), make_cancel_button(Text("Cancel"))))
+    )
     voting_note = (
         Text("The people you invite will be able to vote in open polls immediately.")
         if is_forming
@@ -242,13 +257,25 @@ def _render_table(invited: Sequence[ImportPreviewRow]) -> Table:
     return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)), stacks_on_narrow_screens=True)
 
 
-def _list_error_lines(errors: Sequence[LazyText]) -> list[LazyText]:
-    error_lines = [*errors[:MAX_LISTED_ERRORS]]
-    if more := len(errors) - len(error_lines):
-        error_lines.append(Plural("{n} more line is invalid.", "{n} more lines are invalid.", n=more))
-    if errors:
-        error_lines.append(Text("People on invalid lines will not be added."))
-    return error_lines
+def render_import_warnings(
+    doubtful: Sequence[ImportEntry], errors: Sequence[LazyText], *, is_complete: bool
+) -> tuple[Block, ...]:
+    """Render the invalid lines and the doubtful rows of a list. Unless `is_complete`, only the first are described."""
+    lines = [
+        *errors,
+        *(
+            Text("{name}: {error}", name=Bold(entry.person.name), error=join_sentences(*entry.listed.doubts))
+            for entry in doubtful
+        ),
+    ]
+    shown = lines if is_complete else lines[:MAX_CHAT_WARNINGS]
+    return to_blocks(
+        (
+            map(mark_warning, shown),
+            format_overflow_count(len(lines) - len(shown)) if len(shown) < len(lines) else None,
+            Text("People on invalid lines will not be added.") if errors else None,
+        )
+    )
 
 
 def make_invalid_lines_error(errors: Sequence[LazyText], *, is_single_line: bool) -> CommandError:

@@ -117,7 +117,7 @@ Id,Topic,Author,Author name,Title,Description,Created at
 
 def parse_member_list(pasted: str, limit: int) -> list[tuple[str, ...]]:
     member_list = PastedMemberList(pasted)
-    people = (member_list.parse_row(row, lambda name: name == "Government") for row in member_list.rows[:limit])
+    people = (member_list.parse_row(row) for row in member_list.rows[:limit])
     return [(person.name, person.email, person.role, person.affiliation, person.stakeholder) for (person,) in people]
 
 

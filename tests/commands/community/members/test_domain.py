@@ -120,13 +120,8 @@ def test_member_list_accepts_common_separators(pasted: str) -> None:
 
 
 def parse_member_list(pasted: str) -> list[ListedPerson]:
-    """Parse a list for a group whose only stakeholder group is civil society."""
     member_list = PastedMemberList(pasted)
-    return [
-        person
-        for row in member_list.rows
-        for person in member_list.parse_row(row, lambda name: name == "civil society")
-    ]
+    return [person for row in member_list.rows for person in member_list.parse_row(row)]
 
 
 KAJA = ListedPerson("Kaja Petersen", "civil society", email="kaja@pano.example")
@@ -184,12 +179,7 @@ def test_quoted_field_can_contain_a_comma() -> None:
     "line",
     [
         ", government",
-        "ana, government, boss",
-        "ana, government, member, Africa, ACME, 2028-12-31, more",
         "a" * 101 + ", government",
-        "ana, " + "g" * 101,
-        "ana, government, member, " + "r" * 61,
-        "ana, government, member, Africa, " + "a" * 101,
         "a" * 200_000,
         "kaja@pano, government",
         "kaja..petersen@pano.example",
@@ -204,6 +194,21 @@ def test_quoted_field_can_contain_a_comma() -> None:
 def test_invalid_line_is_rejected(line: str) -> None:
     with pytest.raises(CommandError):
         parse_member_list(line)
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "ana, government, boss",
+        "ana, government, member, Africa, ACME, 2028-12-31, more",
+        "ana, " + "g" * 101,
+        "ana, government, member, " + "r" * 61,
+        "ana, government, member, Africa, " + "a" * 101,
+    ],
+)
+def test_unusable_value_becomes_a_doubt(line: str) -> None:
+    (person,) = parse_member_list(line)
+    assert len(person.doubts) == 1
 
 
 @given(st.text(st.characters(exclude_characters="\r"), max_size=400))

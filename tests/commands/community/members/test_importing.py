@@ -36,28 +36,23 @@ async def test_each_person_needs_their_own_line_or_separator(world: World) -> No
 
 async def test_members_without_an_account_need_distinct_names_and_an_import(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
-    rejected = await ana.send('/member import "Paul, civil society | paul, government"', expect="refusal")
-    assert "Line 2: The same name appears on line 1. Add a surname if this is a different person." in rejected.text
+    preview = await ana.send('/member import "Paul, civil society | paul, government"')
+    assert "Line 2: The same name appears on line 1. Add a surname if this is a different person." in preview.text
     rejected = await ana.send("/member add Maria civil society", expect="refusal")
     assert "To add several people at once, use /member import" in rejected.text
     await ana.send('/member import "Maria, civil society"')
 
 
-async def test_invalid_lines_are_reported_together_and_abort_the_import_unless_skipped(world: World) -> None:
+async def test_doubtful_and_invalid_lines_are_previewed(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
     await world.get_actor("ben").send("/member join government")
-    pasted = "@cleo, government\n@dora, press\n@eve,,boss\n@ben, civil society\n@cleo, government\n@f, government, x"
-    rejected = await ana.send(f"/member import {pasted}", expect="refusal")
-    assert rejected.error_code is ErrorCode.MALFORMED
-    for line in (2, 3, 4, 5, 6):
-        assert f"Line {line}:" in rejected.text
-    assert "Line 1:" not in rejected.text
-    assert "is already listed on line 1" in rejected.text
+    pasted = "@cleo, government\n@dora, pirates\n@eve,,boss\n@ben, civil society\n@cleo, government"
+    preview = await ana.send(f"/member import {pasted}")
+    assert all(words in preview.text for words in ("“pirates”", "“boss”", "Line 4:", "Line 5:"))
     assert set(await read_memberships(world)) == {"ana", "ben"}
-    skipping = await ana.send(f"/member import {pasted} skip:yes")
-    assert "Added: cleo" in skipping.text
-    assert "5 invalid lines were skipped" in skipping.text
-    assert set(await read_memberships(world)) == {"ana", "ben", "cleo"}
+    assert "2 invalid lines were skipped" in (await ana.click("Save")).text
+    members = await read_memberships(world)
+    assert [members[name].role for name in ("cleo", "dora", "eve")] == ["member", "member", "observer"]
 
 
 async def test_import_is_idempotent(world: World) -> None:
@@ -72,7 +67,7 @@ async def test_import_is_idempotent(world: World) -> None:
 
 async def test_only_the_first_fifteen_errors_are_listed(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
-    rejected = await ana.send("/member import " + " | ".join(f"@p{n}, nowhere" for n in range(40)), expect="refusal")
+    rejected = await ana.send("/member import " + " | ".join(f"p{n}@nowhere" for n in range(40)), expect="refusal")
     assert "Line 15:" in rejected.text
     assert "Line 16:" not in rejected.text
     assert "25 more lines are invalid." in rejected.text
