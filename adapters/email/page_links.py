@@ -123,7 +123,8 @@ def render_email_text(blocks: Sequence[Block | EmailItem], locale: UserLocale, u
     parts = (_render_block_text(block, locale, markup) for block in blocks)
     text = "\n\n".join(filter(None, parts))
     for url in urls.values():
-        text = re.sub(rf" ({re.escape(url)})(?!\S)", r"\n\1", text).replace(f"\n{url} ", f"\n{url}\n")
+        text = re.sub(rf" ({re.escape(url)})(?!\S)", r"\n\1", text)
+        text = re.sub(rf"(\n{re.escape(url)}) (· )?", r"\1\n", text)
     return text
 
 

@@ -48,7 +48,7 @@ _AUDIENCE_PARAM = ChoiceParam(
         (DigestAudience.CHANNEL, Text("Group channel")),
         (DigestAudience.COORDINATORS, Text("Coordinators")),
     ),
-    aliases=((DigestAudience.CHANNEL, "home, group"), (DigestAudience.COORDINATORS, "me")),
+    aliases=((DigestAudience.CHANNEL, "home, group"),),
 )
 
 

@@ -107,11 +107,9 @@ def show_digest(ctx: Context, command: ShowDigest) -> Reply:
 @router.command()
 def subscribe_to_digest(ctx: Context, command: SubscribeToDigest) -> Reply:
     """Send the caller the digest on the coordinators' schedule, and say if anything prevents that."""
-    if ctx.is_coordinator:
-        return views.render_coordinator_subscription(ctx.group.id)
     is_new = not subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id)
     if is_new:
-        subscriptions.add_subscription(ctx.tx, ctx.group.id, ctx.person_id)
+        subscriptions.set_subscription(ctx.tx, ctx.group.id, ctx.person_id, is_active=True)
     schedule = schedules.get_personal_schedule(ctx.tx, ctx.group.id)
     services.plan_local_digests(ctx, schedule, ctx.group)
     state = reach.get_member_states(ctx.tx, ctx.group.id, ctx.now, [ctx.person_id])[ctx.person_id]
@@ -122,11 +120,9 @@ def subscribe_to_digest(ctx: Context, command: SubscribeToDigest) -> Reply:
 
 @router.command()
 def unsubscribe_from_digest(ctx: Context, command: UnsubscribeFromDigest) -> Reply:
-    """End the caller's subscription. A coordinator has none, and is offered the digests to turn off."""
-    if ctx.is_coordinator:
-        active = [audience for audience in DigestAudience if services.find_series(ctx, ScheduleAudience(audience))]
-        return views.render_coordinator_subscription(ctx.group.id, active)
+    """Stop the caller's own digest. A coordinator is also offered to stop it for everyone."""
     was_subscribed = subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id)
     if was_subscribed:
-        subscriptions.delete_subscription(ctx.tx, ctx.group.id, ctx.person_id)
-    return views.render_unsubscribed(ctx.group, was_subscribed=was_subscribed)
+        subscriptions.set_subscription(ctx.tx, ctx.group.id, ctx.person_id, is_active=False)
+    active = [to for to in DigestAudience if ctx.is_coordinator and services.find_series(ctx, ScheduleAudience(to))]
+    return views.render_unsubscribed(ctx.group, active, was_subscribed=was_subscribed)

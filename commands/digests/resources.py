@@ -9,15 +9,16 @@ from functools import partial
 from bot.blocks import Breakdown, Tone
 from bot.domain.schemas import PAGE_SIZE, make_breaks
 from bot.errors import not_found_error
-from bot.framework.calls import button_for, unparsed
+from bot.framework.calls import button_for
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Query
 from bot.framework.summaries import SummaryItem
 from bot.i18n import Text
+from bot.rendering.phrases import join_lines
 from commands.common.context import Context
 from commands.digests import schemas, views
 from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
-from commands.digests.domain import DigestItem, remove_repeats
+from commands.digests.domain import DigestItem
 from commands.digests.selectors.content import collect_archived_issue, collect_digest, make_caller_context
 from commands.digests.selectors.schedules import (
     find_next_time,
@@ -53,14 +54,20 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
         content = collect_digest(
             replace(reader, since=issue.period_start), issue.period_end, issue.result_poll_keys, is_full=True
         )
-    content = remove_repeats(content)
+    dates = sorted(content.key_dates + content.due_soon + content.upcoming, key=lambda item: item.timestamp)
     return schemas.Digest(
         issue=filters.issue,
         period_start=content.since,
         period_end=content.end,
         period_label=ctx.localize(views.format_period(content.since, content.end)),
         is_archived=content.end < schedule.period_end,
+        headline=ctx.localize(views.format_headline(content)),
         needs_you=_make_section(ctx, content.needs_you),
+        waiting=_make_section(ctx, () if content.is_for_coordinator else content.stuck),
+        done=_make_section(ctx, content.results + content.finished),
+        answers=_make_section(ctx, content.answers),
+        people=_make_section(ctx, content.people),
+        coming_up=_make_section(ctx, [*map(views.make_dated_item, dates), *content.undated]),
         decided=_make_section(ctx, content.decided),
         undecided=_make_section(ctx, content.undecided),
         polls_at_risk=_make_section(ctx, content.polls_at_risk),
@@ -68,7 +75,7 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
         overdue=_make_section(ctx, content.overdue),
         finished=_make_section(ctx, content.finished),
         due_soon=_make_section(ctx, [*map(views.make_dated_item, content.due_soon)]),
-        unconfirmed_turns=_make_section(ctx, [*map(views.make_dated_item, content.unconfirmed_turns)]),
+        unconfirmed_turns=_make_section(ctx, content.unconfirmed_turns),
         member_states=_make_section(ctx, content.member_states),
         updates=_make_section(ctx, content.updates + content.progress),
         key_dates=_make_section(ctx, [*map(views.make_dated_item, content.key_dates)]),
@@ -84,8 +91,10 @@ def _make_entry(ctx: Context, item: DigestItem) -> schemas.DigestEntry:
     entry = views.make_list_item(item, ctx.now)
     details = entry.text
     result = None
+    if isinstance(item, SummaryItem) and item.turnout:
+        details = join_lines(*item.turnout.lines)
     if isinstance(item, SummaryItem) and item.outcome:
-        details = item.outcome.text
+        details = item.text if item.is_urgent else item.outcome.text  # An urgent row has no badge for its outcome.
         breakdown = item.breakdown or Breakdown((), ())
         result = schemas.DigestResult(
             label=ctx.localize(item.outcome.label),
@@ -145,10 +154,9 @@ def _make_schedule(ctx: Context, audience: DigestAudience) -> schemas.DigestSche
     label = Text("Change") if series else Text("Turn on")
     buttons = [button_for(label, partial(ScheduleDigest, to=audience), ctx.group.id)]
     if series:
-        turn_off = partial(ScheduleDigest, every=unparsed("never"), to=audience)
-        buttons.append(button_for(Text("Turn off"), turn_off, ctx.group.id))
+        buttons.append(views.make_turn_off_button(ctx.group.id, audience))
         buttons += views.make_break_buttons(ctx.group, audience, series, ctx.now)
-    if audience is DigestAudience.COORDINATORS and not ctx.is_coordinator:
+    if audience is DigestAudience.COORDINATORS:
         is_subscribed = subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id)
         buttons.append(views.make_subscription_button(ctx.group.id, is_subscribed=is_subscribed))
     return schemas.DigestSchedule(

@@ -77,7 +77,10 @@ class DigestSection(Schema):
 
 
 class Digest(Schema):
-    """What happened in a period, and what is pending now."""
+    """What happened in a period, and what is pending now.
+
+    `needs_you`, `waiting`, `done` and `coming_up` combine entries that the later sections list by kind.
+    """
 
     issue: int | None
     """Null for the digest as it stands now."""
@@ -85,12 +88,22 @@ class Digest(Schema):
     period_end: AwareDatetime
     period_label: str
     is_archived: bool
-    """Whether a later period has ended. Only `decided` and `undecided` then have entries."""
+    """Whether a later period has ended. Only `done`, `decided` and `undecided` then have entries."""
+    headline: str
     needs_you: DigestSection
+    """The caller's duties and, for a coordinator, whatever is held up."""
+    waiting: DigestSection
+    """For other members, what is held up."""
+    done: DigestSection
+    answers: DigestSection
+    """The last answers to the latest question."""
+    people: DigestSection
+    """Who joined, left or moved."""
+    coming_up: DigestSection
     decided: DigestSection
     undecided: DigestSection
     polls_at_risk: DigestSection
-    """The open polls that are blocked, in their last call or missing a stakeholder group."""
+    """The open polls that are blocked, in their last call or short of votes."""
     low_turnout: DigestSection
     overdue: DigestSection
     finished: DigestSection
@@ -100,7 +113,7 @@ class Digest(Schema):
     """The members who get no notifications, or have not accepted their invitation. Only coordinators see entries."""
     updates: DigestSection
     key_dates: DigestSection
-    """The current and next turn of each rotation, and the next meeting."""
+    """The current and next turn of each rotation, and the next meetings."""
     upcoming: DigestSection
 
 

@@ -24,7 +24,7 @@ from storage.groups.tables import (
 
 
 class DigestSubscription(Model, table=True):
-    """One person's subscription to one group's digest."""
+    """One person's choice whether to receive one group's digest."""
 
     __tablename__ = "digest_subscription"
 
@@ -32,42 +32,43 @@ class DigestSubscription(Model, table=True):
     person_id: PersonId = personal_column(
         Text("your subscriptions to digests"), foreign_key="person.id", primary_key=True, index=True, sa_type=sa.Integer
     )
+    is_active: bool = True
+    """False for a coordinator who has unsubscribed."""
+
+
+_RECEIVES_ISSUES = sa.func.coalesce(
+    select(col(DigestSubscription.is_active))
+    .where(DigestSubscription.group_id == Membership.group_id, DigestSubscription.person_id == Membership.person_id)
+    .correlate(Membership)
+    .scalar_subquery(),
+    IS_COORDINATOR_CONDITION,
+)
+_SUBSCRIBERS = select(col(Membership.person_id)).where(ACTIVE_MEMBERSHIP_CONDITION, _RECEIVES_ISSUES)
 
 
 def is_subscribed(session: Session, group_id: int, person_id: PersonId) -> bool:
-    """Return whether a person has subscribed to a group's digest."""
-    return session.get(DigestSubscription, (group_id, person_id)) is not None
+    """Return whether a member receives a group's digest. By default, only coordinators do."""
+    query = _SUBSCRIBERS.where(Membership.group_id == group_id, Membership.person_id == person_id)
+    return session.exec(query).first() is not None
 
 
-def add_subscription(session: Session, group_id: int, person_id: PersonId) -> None:
-    """Subscribe a person who is not yet subscribed."""
-    session.add(DigestSubscription(group_id=group_id, person_id=person_id))
-
-
-def delete_subscription(session: Session, group_id: int, person_id: PersonId) -> None:
-    """Unsubscribe a person."""
+def set_subscription(session: Session, group_id: int, person_id: PersonId, *, is_active: bool) -> None:
+    """Subscribe or unsubscribe a member. A choice is stored only if it differs from their role's default."""
     own = col(DigestSubscription.group_id) == group_id, col(DigestSubscription.person_id) == person_id
     session.exec(delete(DigestSubscription).where(*own))
+    if is_subscribed(session, group_id, person_id) != is_active:
+        session.add(DigestSubscription(group_id=group_id, person_id=person_id, is_active=is_active))
 
 
 def list_subscriber_ids(session: Session, group_id: int) -> list[PersonId]:
-    """List the person ids of the subscribers who are active in the group."""
-    query = (
-        select(col(DigestSubscription.person_id))
-        .join(Membership, col(Membership.person_id) == DigestSubscription.person_id)
-        .where(DigestSubscription.group_id == group_id, Membership.group_id == group_id, ACTIVE_MEMBERSHIP_CONDITION)
-    )
-    return list(session.exec(query.order_by(col(DigestSubscription.person_id))))
+    """List the person ids of the active members who receive a group's digest."""
+    return sorted(session.exec(_SUBSCRIBERS.where(Membership.group_id == group_id)))
 
 
 _IS_OWN_MEMBERSHIP = sa.and_(
     col(Membership.person_id) == sa.bindparam("person", type_=sa.Integer),
     ACTIVE_MEMBERSHIP_CONDITION,
     sa.exists().where(col(Group.id) == Membership.group_id, col(Group.status) != GroupStatus.CLOSED),
-)
-_RECEIVES_ISSUES = IS_COORDINATOR_CONDITION | sa.exists().where(
-    col(DigestSubscription.group_id) == Membership.group_id,
-    col(DigestSubscription.person_id) == Membership.person_id,
 )
 _OWN_SCHEDULES = (
     select(DigestSchedule)
@@ -90,7 +91,10 @@ ISSUES_INBOX_QUERY = (
 )
 """The inbox query for the issues of the groups that a person coordinates or subscribes to."""
 WEEKLY_INBOX_QUERY = select(Membership).where(
-    _IS_OWN_MEMBERSHIP, IS_EMAIL_ONLY_CONDITION, HAS_JOINED_CONDITION, _RECEIVES_ISSUES.is_not(True)
+    _IS_OWN_MEMBERSHIP,
+    IS_EMAIL_ONLY_CONDITION,
+    HAS_JOINED_CONDITION,
+    (IS_COORDINATOR_CONDITION | _RECEIVES_ISSUES).is_not(True),
 )
 """The inbox query for the other memberships of a person without a chat."""
 

@@ -7,11 +7,14 @@ import sqlalchemy as sa
 from sqlalchemy import orm
 from sqlmodel import col, func, select
 
+from bot.domain.polls.methods import ANSWER, VotingMethod
 from storage.audit import AuditEntry
 from storage.audit_kinds import PollAudit
 from storage.db.base import make_short_id_expression
 from storage.db.session import Session
+from storage.polls.ballots import Ballot
 from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
+from storage.polls.states import PollStatus
 
 
 class PollRevisions(NamedTuple):
@@ -35,6 +38,20 @@ _ENDED = (
 def list_ended_polls(session: Session, group_id: int, since: datetime) -> list[Poll]:
     """List the polls that closed or were cancelled after `since`, oldest first. Check-ins are left out."""
     return list(session.read_all(_ENDED, group_id=group_id, since=since))
+
+
+def find_latest_answered(session: Session, group_id: int, since: datetime, until: datetime) -> Poll | None:
+    """Return the latest question that got a written answer after `since` and by `until`, unless it was cancelled."""
+    has_answer = sa.exists().where(
+        col(Ballot.poll_id) == Poll.id,
+        col(Ballot.choice) == ANSWER,
+        col(Ballot.cast_at) > since,
+        col(Ballot.cast_at) <= until,
+    )
+    query = select(Poll).where(
+        Poll.group_id == group_id, Poll.method == VotingMethod.ANSWERS, Poll.state != PollStatus.CANCELLED, has_answer
+    )
+    return session.exec(query.order_by(col(Poll.opens_at).desc(), col(Poll.number).desc()).limit(1)).first()
 
 
 def list_polls_closing_after(session: Session, group_id: int, since: datetime) -> list[PollRevisions]:

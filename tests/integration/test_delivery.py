@@ -454,7 +454,7 @@ async def test_digest_is_sent_during_an_absence(tea: ChatAndEmailWorld) -> None:
     await advance_to(tea, 5, 10)
     await tea.send("ana", '/away until:"8 december"')
     await advance_to(tea, 22)
-    assert tea.list_times("ana", "Adopt?\nPassed") == ["Mon 7 09:00"]
+    assert tea.list_times("ana", "Adopt? · Passed") == ["Mon 7 09:00"]
 
 
 @pytest.mark.parametrize("count", [4, 7])
@@ -481,7 +481,7 @@ async def test_result_at_the_digest_time_appears_in_exactly_one_digest(tea: Chat
     await pass_poll(tea, "Just after?")
     await advance_to(tea, 22)
     assert tea.list_times("ana", "Just before?\nNo result") == ["Mon 7 09:00"]
-    assert tea.list_times("ana", "Just after?\nPassed") == ["Mon 14 09:00"]
+    assert tea.list_times("ana", "Just after? · Passed") == ["Mon 14 09:00"]
 
 
 async def test_digest_period_leaves_out_a_quiet_week(tea: ChatAndEmailWorld) -> None:
@@ -502,7 +502,7 @@ async def test_digest_period_leaves_out_a_quiet_week(tea: ChatAndEmailWorld) -> 
 async def test_a_digest_with_results_of_several_weeks_is_not_called_a_week(tea: ChatAndEmailWorld) -> None:
     await pass_poll(tea, "Adopt?")
     await tea.simulate_downtime(make_december_time(23, 12) - tea.now)
-    (digest,) = tea.list_messages("ana", "Adopt?\nPassed")
+    (digest,) = tea.list_messages("ana", "Adopt? · Passed")
     assert digest.text.startswith("Digest for Tea")
     assert "Tue 1 Dec to Wed 23 Dec" in digest.text
     assert await read_digest_outcomes(tea, "ana") == [("sent", "downtime")]
@@ -513,7 +513,7 @@ async def test_a_monthly_digest_does_not_say_week(tea: ChatAndEmailWorld) -> Non
     assert "Your next digest is due Mon 7 Dec, 09:00" in result.text
     await pass_poll(tea, "Adopt?")
     await advance_to(tea, 8)
-    (digest,) = tea.list_messages("ana", "Adopt?\nPassed")
+    (digest,) = tea.list_messages("ana", "Adopt? · Passed")
     for text in (digest.text, digest.subject, (await tea.send("ana", "/digest show")).text):
         assert "week" not in text.lower()
 

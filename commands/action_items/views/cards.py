@@ -448,10 +448,9 @@ def make_reassign_button(item: ActionItem) -> Button:
     return button_for(Text("Reassign"), partial(AssignActionItem, action=item), item.group_id)
 
 
-def make_remind_and_reassign_buttons(item: ActionItem) -> tuple[Button, ...]:
-    """Build a coordinator's buttons for an overdue action item: remind the assignees, or reassign it."""
-    reassign = make_reassign_button(item)
-    return (_make_remind_button(item), reassign) if item.assignees else (reassign,)
+def make_overdue_button(item: ActionItem) -> Button:
+    """Build a coordinator's button for an overdue action item: remind the assignees, or else find one."""
+    return _make_remind_button(item) if item.assignees else make_reassign_button(item)
 
 
 def _make_remind_button(item: ActionItem) -> Button:

@@ -1,21 +1,27 @@
-"""The members' states and their moves between stakeholder groups, for digests."""
+"""The members' states, and who joined, left or moved, for digests."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from datetime import timedelta
 
 from bot.domain.notifications import MemberState
 from bot.framework.summaries import SummaryContext, SummaryItem
-from bot.i18n import LazyText, Text
-from bot.rendering.phrases import format_name_or_placeholder
+from bot.i18n import LazyText, Plural, StakeholderName, Text
+from bot.rendering.delivery_log import MAX_LISTED_NAMES
+from bot.rendering.phrases import format_name_or_placeholder, join_with_overflow_count
 from commands.community.members import selectors
 from commands.community.members.views import moves as move_views
 from storage import audit
 from storage.account.reach import list_person_ids_without_notifications
 from storage.audit_kinds import MemberAudit
+from storage.groups import groups
 from storage.members import memberships
 from storage.session import UnitOfWork
+
+SETUP_PERIOD = timedelta(hours=1)
+"""Whoever is added this soon after a group's creation is a founding member."""
 
 
 def list_member_states(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:
@@ -32,6 +38,30 @@ def list_member_states(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryI
     for row in sorted(rows, key=lambda row: row.state is MemberState.INVITED):
         text = Text("{state} · {detail}", state=row.label, detail=row.detail) if row.detail else row.label
         yield SummaryItem(context.now, text, row.buttons, title=row.member.name)
+
+
+def list_membership_changes(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:
+    """Yield who joined and who left in the period. Outsiders see none, and founding members are not news."""
+    if context.is_for_outsider:
+        return
+    since = max(context.since, groups.get_group_row(context.tx, context.group.id).created_at + SETUP_PERIOD)
+    entries = audit.list_entries_since(context.tx, context.group.id, (MemberAudit.INVITATION_ACCEPTED,), since)
+    accepted = [entry.actor_number for entry in entries if entry.actor_number and entry.created_at <= context.until]
+    changed = memberships.list_joined_or_left_since(context.tx, context.group.id, since, accepted)
+    latest = {member.participant_number: member for member in changed}.values()
+    if joined := [member for member in latest if member.ended_at is None and member.joined_at <= context.until]:
+        names = join_with_overflow_count([_format_newcomer(member) for member in joined], MAX_LISTED_NAMES)
+        yield SummaryItem(context.until, Plural("{names} joined.", "{names} joined.", n=len(joined), names=names))
+    if left := [member.name for member in latest if member.ended_at and member.ended_at <= context.until]:
+        names = join_with_overflow_count([*map(format_name_or_placeholder, left)], MAX_LISTED_NAMES)
+        yield SummaryItem(context.until, Plural("{names} left.", "{names} left.", n=len(left), names=names))
+
+
+def _format_newcomer(member: memberships.Member) -> LazyText:
+    name = format_name_or_placeholder(member.name)
+    return (
+        Text("{value} ({label})", value=name, label=StakeholderName(member.stakeholder)) if member.stakeholder else name
+    )
 
 
 def list_moves(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:

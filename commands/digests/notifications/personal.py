@@ -7,6 +7,7 @@ clock. Other members without a chat get a shorter one each week, at the hour of 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 
@@ -17,14 +18,15 @@ from bot.domain.notifications import DAY
 from bot.framework.calls import button_for
 from bot.framework.inbox import ONLY_VERSION, DigestTime, DueDigest, InboxItem, NotificationPolicy, Rank, RenderedDigest
 from bot.framework.summaries import SummaryContext
-from bot.i18n import Text
+from bot.i18n import LazyText, Text
 from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
 from commands.digests.commands import ShowDigest
 from commands.digests.domain import WEEK
-from commands.digests.notifications.issues import render_digest
+from commands.digests.notifications.issues import format_reader_title, render_digest
 from commands.digests.selectors.content import collect_digest
 from commands.digests.selectors.schedules import get_reader_timezone
+from commands.digests.views import format_public_subject
 from storage.account import delivery_log, notifications
 from storage.account.notifications import NotificationSettings
 from storage.digests import schedules, subscriptions
@@ -54,7 +56,8 @@ def list_issue_items(ctx: Context) -> Iterator[InboxItem]:
             continue
         if ctx.is_planning_notifications or issue.period_end == schedule.period_end:
             render = partial(_render_issue, ctx, schedule, issue)
-            digest = DueDigest(issued_at=issue.period_end, time=DigestTime.ISSUE, render=render)
+            mention = partial(_format_issue_mention, ctx, schedule, issue)
+            digest = DueDigest(issued_at=issue.period_end, time=DigestTime.ISSUE, render=render, format_mention=mention)
             yield _make_item(schedule.group_id, issue.key, digest)
 
 
@@ -139,7 +142,9 @@ def _list_item_with_news(
 
     if collect_digest(reader, end, only_for=only_for).has_news:
         time = DigestTime.READERS_CLOCK if schedule else DigestTime.DAILY_MESSAGE
-        digest = DueDigest(issued_at=end, time=time, render=render)
+        digest = DueDigest(
+            issued_at=end, time=time, render=render, format_mention=partial(_format_mention, reader, schedule, end)
+        )
         yield _make_item(reader.group.id, _make_key(reader.group.id, end), digest)
 
 
@@ -171,7 +176,7 @@ def _make_key(group_id: int, end: datetime | None) -> str:
 
 
 def _make_item(group_id: int, key: str, digest: DueDigest) -> InboxItem:
-    button = button_for(Text("Open the digest"), ShowDigest, group_id)
+    button = button_for(Text("Read my digest"), ShowDigest, group_id)
     return InboxItem(
         _POLICY.label,
         (button,),
@@ -197,6 +202,18 @@ def _make_reader(ctx: Context, group_id: int, since: datetime, until: datetime) 
         person_id=ctx.person_id,
         reader_timezone=ctx.locale.timezone,
     )
+
+
+def _format_issue_mention(ctx: Context, schedule: DigestSchedule, issue: DigestIssue) -> LazyText:
+    return _format_mention(
+        _make_reader(ctx, schedule.group_id, issue.period_start, ctx.now), schedule, issue.period_end
+    )
+
+
+def _format_mention(reader: SummaryContext[UnitOfWork], schedule: DigestSchedule | None, end: datetime) -> LazyText:
+    """Format a digest's title with only those counts that the channel's version has."""
+    content = collect_digest(replace(reader, person_id=None, is_for_coordinator=False, is_for_outsider=True), end)
+    return format_public_subject(content, format_reader_title(reader, content, schedule))
 
 
 def _render_issue(

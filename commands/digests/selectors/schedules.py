@@ -15,7 +15,7 @@ from storage.account import notifications, reach
 from storage.digests import schedules, subscriptions
 from storage.digests.schedules import DigestSchedule, ScheduleAudience
 from storage.groups import groups
-from storage.members import memberships, people
+from storage.members import people
 from storage.session import UnitOfWork
 
 
@@ -48,9 +48,8 @@ def get_personal_schedule(tx: UnitOfWork, group_id: int) -> DigestSchedule:
 
 
 def list_recipient_settings(tx: UnitOfWork, group_id: int) -> Iterator[notifications.NotificationSettings]:
-    """Yield the notification settings of the group's coordinators and subscribers, once for each person."""
-    coordinator_ids = [coordinator.person_id for coordinator in memberships.list_coordinators(tx, group_id)]
-    for person_id in dict.fromkeys([*coordinator_ids, *subscriptions.list_subscriber_ids(tx, group_id)]):
+    """Yield the notification settings of everyone who receives the group's digest."""
+    for person_id in subscriptions.list_subscriber_ids(tx, group_id):
         if settings := notifications.find_settings(tx, person_id):
             yield settings
 

@@ -49,8 +49,10 @@ def get_meeting_dates(tx: UnitOfWork, group: GroupProfile, now: datetime) -> dic
 
 
 def summarize_for_digest(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield a digest line for the next meeting."""
-    for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
+    """Yield a digest line for each meeting of the coming period, or else for the next one."""
+    upcoming = meetings.list_upcoming(context.tx, context.group.id, timing.MAX_PLANNED_MEETINGS)
+    soon = [meeting for meeting in upcoming if meeting.starts_at <= context.until] or upcoming[:1]
+    for meeting in soon:
         yield SummaryItem(
             meeting.starts_at,
             verbatim_text(meeting.title) if meeting.title else Text("Meeting"),

@@ -51,7 +51,7 @@ async def test_first_digest_includes_decisions_made_at_group_creation(world: Wor
     await ana.send('/poll "Tea?"', "#new")
     for line in ("/vote yes", "/poll close P-1"):
         await ana.send(line, "#new")
-    assert ["Tea?\nPassed" in text for text in list_digests(await world.advance(days=7))] == [True]
+    assert ["Tea? · Passed" in text for text in list_digests(await world.advance(days=7))] == [True]
 
 
 async def test_digests_missed_during_downtime_are_sent_as_one(world: World) -> None:
@@ -92,18 +92,55 @@ async def test_more_than_five_entries_are_counted_and_paginated(world: World) ->
     assert "Question 6?" in second
 
 
-@pytest.mark.parametrize(("binding", "vote_count", "warns"), [("yes", 2, True), ("yes", 1, False), ("no", 2, False)])
-async def test_warning_needs_a_binding_poll_in_which_half_the_others_voted(
-    world: World, binding: str, vote_count: int, *, warns: bool
-) -> None:
-    voters = await create_group(world)
-    ana = voters[0]
-    await ana.send(f'/poll open "Tea?" closes:"in 1 day" binding:{binding}')
-    for voter in voters[:vote_count]:
-        await voter.send("/vote P-1 yes")
-    assert ("Remind voters" in (await ana.send("/digest show")).text) is warns
+async def test_group_is_unheard_after_two_proposals_and_while_it_has_members(world: World) -> None:
+    ana, _, _, dan = await create_group(world)  # Only Dan represents civil society.
+    await open_weekly_poll(ana, "Tea?", "in 1 day")
+    await ana.send("/vote P-1 yes")
+    assert "short of a quorum" in (await ana.send("/digest show")).text
+    await ana.send('/agreed "Rent the hall" present:@ana @ben @cleo')
     await world.advance(days=2)
-    assert ("Who is not being heard" in (await ana.send("/digest show")).text) is warns
+    assert "not being heard" not in (await ana.send("/digest show")).text
+    await world.advance(days=3)
+    warning = "Civil society is not being heard: 0% took part in the last 2 proposals, against 67% of the others."
+    assert warning in (await ana.send("/digest show")).text
+    await dan.send("/member leave confirmed:yes")
+    await world.get_actor("zoe").send("/join government")
+    digest = (await ana.send("/digest show")).text
+    assert "not being heard" not in digest
+    assert "zoe (government) joined.\ndan left." in digest
+
+
+async def test_undecided_proposal_needs_the_coordinator_until_it_is_asked_again(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await open_weekly_poll(ana, "Tea?", "in 1 day")
+    await ana.send('/poll "Lunch?" options:"Soup | Rice" closes:"in 1 day"')
+    await world.advance(days=2)
+    digest = (await ana.send("/digest show")).text
+    assert ("Repeat poll" in digest, "Lunch?" in digest) == (True, False)
+    assert "Repeat poll" not in (await ben.send("/digest show")).text
+    await open_weekly_poll(ana, "Tea?", "in 9 days")
+    assert "Repeat poll" not in (await ana.send("/digest show")).text
+
+
+@pytest.mark.small
+async def test_own_series_and_moved_meeting_appear_once(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send("/group modules on:meetings")
+    await ben.send('/action add "Water the plants" who:@ana every:"every day"')
+    await ana.send("/member role @ben facilitator")
+    await ben.send('/meet "17 december 15:00" about:Plenary')
+    await world.advance(days=1)
+    await ben.send('/meeting edit M-1 "18 december 15:00"')
+    (digest,) = list_digests(await world.advance(days=5))
+    assert [digest.count(text) for text in ("Water the plants", "Plenary", "Moved to", "1 thing needs")] == [1, 1, 0, 1]
+
+
+async def test_items_without_a_date_cause_no_digest(world: World) -> None:
+    ana, *_ = await create_group(world)
+    for task in ("Update the website", "Buy cups"):
+        await ana.send(f'/action "{task}" @ben')
+    assert not list_digests(await world.advance(days=7))
+    assert "2 action items have no date.\nOldest: Update the website (ben)" in (await ana.send("/digest show")).text
 
 
 @pytest.mark.postgres
@@ -196,7 +233,7 @@ async def test_tie_is_listed_as_not_decided(world: World) -> None:
         await ben.send(f"/vote {line}")
     await world.advance(days=3)
     digest = (await ben.send("/digest show")).text
-    assert "1 question was decided. 1 poll ended without a decision." in digest
+    assert "1 decision made." in digest
 
 
 async def test_overdue_item_is_news_only_once(world: World) -> None:
@@ -224,7 +261,7 @@ async def test_digest_reports_progress(world: World) -> None:
     assert (digest.count("Draft the survey"), digest.count("shared folder")) == (1, 1)
     assert "Thu 10 Dec · Book a room (cleo)" in digest
     assert "Print the report" not in digest
-    assert "Scribe: ben (government), not confirmed" in digest
+    assert "Scribe from Thu 10 Dec\nben (government) has not confirmed." in digest
     (public,) = (post for post in monday.posts if "Digest for" in post)
     assert "Draft the survey · Fri 4 Dec" in public
     assert not any(words in public for words in ("shared folder", "cleo", "not confirmed"))
@@ -261,13 +298,13 @@ async def test_coordinator_can_reschedule_or_disable_the_digest(world: World) ->
     await open_weekly_poll(ana, "Tea?", "in 60 days")
     response = await ana.send('/digest schedule "every thursday 9:00"')
     assert response.text.splitlines() == [
-        "Schedule saved. Your next digest is due Thu 3 Dec, 09:00.",
+        "Schedule saved for everyone. Your next digest is due Thu 3 Dec, 09:00.",
         "[1] Undo  [2] Pause digest",
     ]
     assert len(list_digests(await world.advance(days=2))) == 1
     await open_weekly_poll(ana, "Coffee?", "in 10 days")
     assert len(list_digests(await world.advance(days=7))) == 1
-    assert (await ana.send("/digest schedule never")).text.startswith("Digest turned off.")
+    assert (await ana.send("/digest schedule never")).text.startswith("Digest turned off for all")
     assert not list_digests(await world.advance(days=7))
     assert (await ben.send("/digest schedule never", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     assert [fact["every"] for fact in await list_audit_facts(world, "digest.scheduled")][-1] == "never"
@@ -292,6 +329,7 @@ async def test_closed_group_sends_no_digest(world: World) -> None:
 @pytest.mark.postgres
 async def test_member_gets_the_digest_while_subscribed(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
+    await ana.send("/digest unsubscribe")
     for actor in (ana, ben, ben, cleo, dan):
         await actor.send("/digest subscribe")
     await cleo.send("/digest unsubscribe")
@@ -301,13 +339,13 @@ async def test_member_gets_the_digest_while_subscribed(world: World) -> None:
     assert [len(list_digests(week, name)) for name in ("ana", "ben", "cleo", "dan")] == [1, 1, 0, 0]
 
 
-async def test_digest_off_asks_a_coordinator_which_digest(world: World) -> None:
+async def test_digest_off_offers_a_coordinator_to_stop_it_for_everyone(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send("/digest schedule weekly to:channel")
     await ana.send("/digest off")
     await ana.click("Turn off in the channel")
     remaining = (await ana.send("/digest off")).text
-    assert "Turn off private digests" in remaining
+    assert "Turn off for everyone" in remaining
     assert "Turn off in the channel" not in remaining
 
 
@@ -357,7 +395,7 @@ async def test_notices_do_not_need_the_reader(world: World) -> None:
     await ana.send("/member add @zoe")
     for reader, notice in ((ben, "Your role in Tea"), (world.get_actor("zoe"), "Welcome to Tea")):
         assert f"Nothing needs you\n{notice}" in (await reader.send("/inbox")).text
-        assert "Needs you" not in (await reader.send("/digest show")).text
+        assert "Nothing needs you" in (await reader.send("/digest show")).text
 
 
 async def test_first_digest_after_an_hour_names_that_hour(world: World) -> None:
@@ -376,3 +414,15 @@ async def test_last_line_without_links_is_short_and_can_be_verified(world: World
     saved = line.removeprefix("Audit log hash: ")
     assert "has not been altered" in (await ana.send(f"/audit verify hash:{saved}")).text
     await ana.send(f"/audit verify hash:{saved[:-1]}", expect="refusal")
+
+
+async def test_last_two_answers_are_quoted_once_and_never_in_the_channel(world: World) -> None:
+    ana, *others = await create_group(world)
+    await ana.send('/digest schedule "every monday 9:00" to:channel')
+    await ana.send('/ask "What is new?" "in 10 days"')
+    for actor in others:
+        await actor.send(f'/answer P-1 "News from {actor.name}"')
+    weeks = await world.advance(days=14)
+    assert "What is new? · 3 answers\ndan: News from dan\ncleo: News from cleo\n" in list_digests(weeks)[0]
+    assert "".join(list_digests(weeks)).count("News from") == 2
+    assert not any("News from" in post for post in weeks.posts if "Digest for" in post)

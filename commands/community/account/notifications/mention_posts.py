@@ -99,6 +99,8 @@ def _make_row(tx: UnitOfWork, entry: Notification, item: InboxItem) -> _Row:
     is_singled_out = entry.reason is DeliveryReason.FALLBACK and item.policy.depends_on_vote
     if is_singled_out and not notified_voters.is_first_notice(tx, entry):
         return _Row(to_text(Bold(UNNAMED_ITEM_LINE)))
+    if item.digest:
+        return _Row(to_text(Bold(item.digest.format_mention())), item.open_button)
     if item.policy.privacy is not Privacy.PUBLIC:
         return _Row(to_text(Bold(item.policy.label)))
     button = (

@@ -73,7 +73,7 @@ async def test_coordinator_without_consent_hears_of_the_digest(simulation: Simul
     for _day in range(7):
         await simulation.advance(days=1)
     assert list_alerts(ana)
-    assert "digest" in (await ana.click("My inbox", simulation.get_message("Your digest is ready"))).text
+    assert "Order the tea" in (await ana.click("Read my digest", simulation.get_message("Your week in"))).text
 
 
 async def test_member_with_consent_gets_direct_message(simulation: Simulation) -> None:

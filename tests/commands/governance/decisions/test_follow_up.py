@@ -68,7 +68,7 @@ async def test_action_items_drive_the_implementation_status(world: World) -> Non
     )
 
     await world.advance(days=14)
-    assert "Draft it · ben, was due Thu 10 Dec" in (await ana.send("/digest show")).text
+    assert "Draft it\nben, was due Thu 10 Dec" in (await ana.send("/digest show")).text
     await ben.send("/action done A-1")
     assert "item 7" not in (await ana.send("/inbox")).text, "one action is open"
     await cleo.send("/action done A-2")

@@ -146,7 +146,7 @@ async def test_items_of_a_superseded_decision_cannot_be_challenged(world: World)
     assert "Superseded by D-2. Previous outcome: Consensus." in (part := await read_reply(ben, "/decision show D-1.2"))
     assert "Challenge from dan: Wrong" in part, "nothing is lost"
     assert "D-1.2" not in await read_reply(ben, "/decision list")
-    assert "Adopt the report Superseded by D-2." in await read_reply(ben, "/digest show")
+    assert "Adopt the report · Superseded by D-2." in await read_reply(ben, "/digest show")
 
 
 async def test_outcome_stays_set_aside_until_it_is_determined_again(world: World) -> None:
@@ -166,7 +166,7 @@ async def test_outcome_stays_set_aside_until_it_is_determined_again(world: World
     assert (
         await read_reply(eve, "/decision accept D-1", expect="refusal") == "This outcome has been set aside on appeal."
     )
-    assert "Adopt? Overturned on appeal." in await read_reply(eve, "/digest show"), "it closed before this week"
+    assert "Adopt? · Overturned on appeal." in await read_reply(eve, "/digest show"), "it closed before this week"
     assert (await read_reply(eve, "/poll P-1 minutes")).endswith("ben wrote: “Section 3”")
     again = await determine_outcome(ana, "no rough consensus")
     assert again.get_poll_outcome().startswith("No rough consensus. Determined by ana.")

@@ -96,7 +96,7 @@ async def test_recurring_meeting_runs_without_interaction_and_survives_a_restart
     )
     assert "The budget" not in (await ben.send("/meet")).text, "it was not left over"
     await world.advance(days=4)
-    assert "Meeting on Thu 10 Dec, 14:00" in (await ben.send("/digest show")).text
+    assert "Thu 10 Dec, 14:00 · " in (await ben.send("/digest show")).text
     # Items that were not reached carry over, even past a cancelled meeting.
     await ben.send('/agenda add M-2 "The garden"')
     response = await ana.send('/meeting cancel M-2 "Holidays"')
