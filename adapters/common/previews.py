@@ -8,7 +8,7 @@ from typing import Final
 from bot.blocks import Block, Footnote, Paragraph
 from bot.contracts.form_previews import FormPreview
 from bot.contracts.interactions import FieldType, Form, FormField, MessageContent
-from bot.i18n import Bold, LazyText, Text
+from bot.i18n import LazyText, Text
 
 PREVIEW_NOTICE: Final = Footnote(Text("This is a preview. Nothing has been posted yet."))
 
@@ -40,11 +40,8 @@ def find_preview_card(form: Form) -> MessageContent | None:
 
 
 def render_preview_notes(form: Form) -> list[Block]:
-    """Render what follows the card: whatever must be corrected, or else the full rule and who can vote."""
+    """Render what follows the card: whatever must be corrected, or else where it is posted."""
     preview = form.preview or FormPreview()
     if problems := [*filter(None, (*map(find_field_problem, form.fields), preview.problem))]:
         return [*map(Paragraph, problems)]
-    notes: list[Block] = []
-    if preview.rule:
-        notes += (Paragraph(Text("{title}", title=Bold(Text("Decision rule")))), Paragraph(preview.rule))
-    return [*notes, *map(Footnote, filter(None, (preview.warning, preview.summary)))]
+    return [*map(Footnote, filter(None, (preview.warning, preview.summary)))]

@@ -44,6 +44,7 @@ from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
 from bot.parse.values import DEFAULT_CHOICE_KEYWORD
 from bot.rendering.formatter import format_text
+from bot.rendering.phrases import join_sentences
 from bot.rendering.truncation import truncate_text
 
 FORM_MODAL_CALLBACK_ID = "form"
@@ -146,7 +147,8 @@ def _render_form_footer(form: Form, *, can_expand: bool) -> Iterator[Json]:
     labels = {EXPAND_ACTION_ID: Text("More options")} if can_expand else {}
     if form.preview is not None:
         labels[PREVIEW_ACTION_ID] = Text("Preview")
-        if line := form.preview.problem or form.preview.summary:
+        summary = join_sentences(form.preview.rule, form.preview.summary) if form.preview.rule else form.preview.summary
+        if line := form.preview.problem or summary:
             yield from render_blocks((Footnote(line),), form.locale)
     render_label = partial(
         render_plain_text_object, locale=form.locale, max_length=limits.MAX_BUTTON_OR_OPTION_LABEL_LENGTH

@@ -63,7 +63,7 @@ class FormPreview:
     summary: LazyText | None = None
     """One line: who takes part, where, and with what effect."""
     rule: LazyText | None = None
-    """The decision rule in full, with the quorum."""
+    """The decision rule, for a form that does not show the card."""
     warning: LazyText | None = None
     voter_counts: tuple[tuple[StakeholderLabel | None, int], ...] = ()
     turns: tuple[PlannedTurn, ...] | None = None

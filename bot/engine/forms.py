@@ -44,7 +44,7 @@ from bot.framework.params import (
 )
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.permissions import can_use_command, list_own_group_contexts
-from bot.framework.signature import GROUP_PARAM, PREFILLED_ARGUMENT, CommandSignature, Param
+from bot.framework.signature import GROUP_PARAM, PREFILLED_ARGUMENT, SKIP_CONFIRMATION_PARAM, CommandSignature, Param
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.parse.resolver import resolve_arguments
@@ -239,7 +239,9 @@ class _FormBuilder(Generic[T]):
         params += [
             param
             for param in signature.params
-            if not param.type.hidden and (param.name in self.errors or self.arguments.get(param.name))
+            if not param.type.hidden
+            and param.name != SKIP_CONFIRMATION_PARAM
+            and (param.name in self.errors or self.arguments.get(param.name))
         ]
         return [param for param in dict.fromkeys(params) if not self.is_preset(param)]
 

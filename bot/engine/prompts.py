@@ -13,6 +13,7 @@ from bot.addresses import AccountRef
 from bot.blocks import Button, ButtonRow, Paragraph
 from bot.contracts.arguments import format_command_line
 from bot.contracts.interactions import FieldType, Form, Reply, RequestSource, Response, fields_to_arguments
+from bot.engine.execution import make_command
 from bot.engine.forms import generate_form, make_group_choice_form
 from bot.errors import CommandError, ErrorCode
 from bot.framework import drafts
@@ -109,10 +110,10 @@ def ask_confirmation(
     if prepared.batched_commands and (param := signature.entity_param):
         ids = [command.raw_arguments[param.name] for command in (prepared, *prepared.batched_commands)]
         arguments[param.name] = ", ".join(ids)
-    return replace(
-        render_confirmation(signature.command, drafts.save_draft(ctx, signature, arguments), ids),
-        locale=ctx.locale,
-    )
+    key = drafts.save_draft(ctx, signature, arguments)
+    if (render := prepared.handler.render_confirmation) and not ids:
+        return replace(render(ctx, make_command(ctx, prepared), key), locale=ctx.locale)
+    return replace(render_confirmation(signature.command, key, ids), locale=ctx.locale)
 
 
 def _require_permission_and_precondition(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> None:

@@ -51,6 +51,7 @@ def list_action_items(
         stakeholder_id=None if ctx.sees_only_public_content else filters.stakeholder_group,
         label=normalize_name(filters.label),
         poll_short_id=filters.poll or None,
+        kept_number=filters.keep,
         order=filters.sort,
         after_number=filters.cursor,
         limit=PAGE_SIZE + 1,

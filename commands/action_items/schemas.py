@@ -169,6 +169,8 @@ class ActionItemFilters(Filters):
     label: FilterText = ""
     poll: Annotated[str, Field(pattern=r"^(P-[0-9.]{1,30})?$")] = ""
     """The id of the poll that they follow up."""
+    keep: FilterNumber | None = None
+    """The number of an item that stays in the list although it has just been finished."""
     sort: ActionItemOrder = ActionItemOrder.DUE
 
 

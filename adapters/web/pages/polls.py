@@ -30,7 +30,12 @@ PAGES = (
         row_prefix="O",
         form_source="discussion",
         former_path=GROUP + "/{poll:P}/turnout",
-        live_cards={"totals": LiveCard("polls/totals.html", _POLL), "turnout": LiveCard("polls/turnout.html", _POLL)},
+        live_cards={
+            "totals": LiveCard("polls/totals.html", _POLL),
+            "turnout": LiveCard("polls/turnout.html", _POLL),
+            "options": LiveCard("polls/options.html", _POLL),
+            "voters": LiveCard("polls/voters.html", {**_POLL, "votes": "polls/{poll}/votes"}),
+        },
     ),
     Page(
         GROUP + "/{decision:D}",

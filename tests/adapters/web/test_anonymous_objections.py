@@ -80,7 +80,7 @@ async def test_anonymous_objection_does_not_mark_invitation_accepted(site: Site)
     async def snapshot() -> tuple[str, ...]:
         audit_log = (await ana.send("/audit show")).text
         # After any anonymous objection, nobody is named as not having voted.
-        card = (await ana.send("/poll P-1")).text.replace("3 have not voted. ana, Kaja Petersen and Hla", "")
+        card = re.sub(r"(?s)3 have not voted\..*?Remind them", "", (await ana.send("/poll P-1")).text)
         return (await ana.send("/member list")).text, *re.findall(r".*Kaja.*|\d+ more are invited", audit_log + card)
 
     before = await snapshot()

@@ -27,7 +27,7 @@ async def test_poll_needs_a_majority_in_each_stakeholder_group(
         await journey.choose("A majority in each stakeholder group that votes")
         await refresh_form(journey)
         await expect(preview).to_contain_text("Submit our comments?")
-        await expect(journey.page.locator("#f-passes-group")).to_contain_text("both overall and in each")
+        await expect(preview).to_contain_text("in each")
         await journey.check_page()
         await journey.page.get_by_label("Question").press("Enter")
         await expect(journey.page.locator("h1")).to_have_text("Submit our comments?")

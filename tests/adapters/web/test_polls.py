@@ -48,7 +48,7 @@ BALLOTS = {
     [
         "",
         "votes:secret",
-        OPTIONS,
+        f"{OPTIONS} binding:yes",
         *(f"method:{name}" for name in ("consent", "gradients", "fist", "lazy-consensus", "rough-consensus")),
     ],
 )
@@ -81,7 +81,7 @@ async def test_member_votes_on_the_page(site: Site, amina: WebClient, settings: 
         assert f'name="{name}"' in page.text
         assert f'value="{value}"' in page.text
 
-    page = await amina.click("Submit vote", page, **BALLOTS[settings])
+    page = await amina.click("Vote" if "approval" in settings else "Submit vote", page, **BALLOTS[settings])
     assert "/harmattan/P-1?flash=" in page.url, page.visible_text
     if "hum" not in settings:
         assert list_selected(page.text) == [*BALLOTS[settings].values()]
@@ -100,7 +100,7 @@ async def test_names_and_reasons_appear_to_members_after_the_close(site: Site, a
     page = await amina.get("/harmattan/P-1")
     assert "<strong>this</strong> &lt;script&gt;" in page.text
     assert "Too costly" not in page.text
-    assert "follow-up" not in page.text
+    assert "card awaited" not in page.text
     assert (await amina.get("/harmattan/P-1/votes")).status == 404
 
     await site.world.advance(days=15)
@@ -121,8 +121,8 @@ async def test_small_stakeholder_groups_are_not_shown_to_the_public(site: Site, 
 async def test_non_binding_poll_says_so_before_anyone_votes(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" binding:no')
     await site.world.get_actor("ana").send('/poll open "Adopt the budget?"')
-    assert "This poll is non-binding." in (await amina.get("/harmattan/P-1")).visible_text
-    assert "This poll is non-binding." not in (await amina.get("/harmattan/P-2")).visible_text
+    assert "Non-binding." in (await amina.get("/harmattan/P-1")).visible_text
+    assert "Non-binding." not in (await amina.get("/harmattan/P-2")).visible_text
 
 
 async def test_balanced_poll_that_one_stakeholder_group_passed_says_so(site: Site, amina: WebClient) -> None:
@@ -296,9 +296,9 @@ async def test_page_names_no_non_voters_after_an_anonymous_objection(site: Site,
     ana = site.world.get_actor("ana")
     await ana.send('/charter propose consent overrides:"visibility=open" confirmed:yes')
     await ana.send('/poll open "Adopt the draft?"')
-    assert re.search(r"not voted\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
+    assert re.search(r"Remind them\W*Government\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
     await site.world.get_actor("ben").send('/object P-1 "Too costly" attribution:member')
-    assert not re.search(r"not voted\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
+    assert not re.search(r"Remind them\W*Government\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
 
 
 @pytest.mark.parametrize("is_live", [True, False])

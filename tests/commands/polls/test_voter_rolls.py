@@ -132,11 +132,11 @@ async def test_managers_see_who_has_not_voted_before_and_after_reminding(world: 
     ana, ben, cleo, _ = await create_group(world)
     await ben.send('/poll "Adopt?"')
     await ben.send("/vote P-1 yes")
-    missing = "ana, cleo and dan"
-    assert f"3 have not voted. {missing}" in (await ben.send("/poll P-1")).text
+    missing = "Civil society: cleo and dan\nGovernment: ana"
+    assert f"3 have not voted.\n{missing}" in (await ben.send("/poll P-1")).text
     await ben.send("/poll remind P-1")
     assert missing in (await ana.send("/poll P-1")).text
-    assert missing not in (await cleo.send("/poll show P-1 section:voters")).text
+    assert "Not voted yet" not in (await cleo.send("/poll show P-1 section:voters")).text
     await ben.send('/poll "In secret?" votes:secret')
     await ben.click("Yes", on="P-2")
     assert missing not in (await ben.send("/poll P-2")).text

@@ -82,7 +82,7 @@ ben: /inbox
 ben: /objection respond O-1 "La partie 2 les nomme" changes
 eva: /inbox
 eva: press "Non, je la maintiens"
-chloe: /object O-1 support
+chloe: /object O-1 support confirmed:yes
 ana: /object O-1 overrule "Le budget le prévoit"
 dia: /object P-14 "Trop cher"
 dia: /object O-2 withdraw

@@ -64,7 +64,7 @@ async def create_personal_data(world: World) -> tuple[Actor, Actor]:
         (zoe, '/poll vote P-1 no reason:"mouldy leaves"'),
         (ana, '/poll open "Which cup?" method:consent'),
         (zoe, '/poll vote P-2 object reason:"It leaves out the islands"'),
-        (dan, "/objection support O-1"),
+        (dan, "/objection support O-1 confirmed:yes"),
         (zoe, '/poll extend P-1 "in 9 days" "The cupboard is closed"'),
         (zoe, '/action add "Wash cups" who:@zoe'),
         (zoe, '/action note A-1 "Delayed by the dentist"'),

@@ -26,13 +26,14 @@ from commands.governance.objections.commands import (
     OverruleObjection,
     ResolveObjection,
     RespondToObjection,
-    SupportObjection,
     VoteOnAmendments,
     WithdrawObjection,
 )
 from commands.governance.objections.views import cards, discussion
+from commands.polls.commands.editing import EditPoll
+from commands.polls.selectors.versions import list_changes_since_objection
 from commands.polls.views.consensus import list_vote_buttons
-from storage.objections.objections import Objection, ObjectionStatus
+from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.states import PollStatus
 
 
@@ -50,6 +51,8 @@ def list_objection_buttons(ctx: Context, objection: Objection) -> list[Button]:
 
     is_member = _has_role(ctx, Role.MEMBER)
     is_facilitator = _has_role(ctx, Role.FACILITATOR)
+    if is_member and _can_make_promised_change(ctx, objection):
+        buttons.append(cards.make_edit_poll_button(objection))
     has_final_response = objection.is_public_comment and objection.response_seq is not None
     if is_member and not has_final_response:
         offer(Text("Respond"), RespondToObjection, permissions.require_can_respond)
@@ -59,8 +62,8 @@ def list_objection_buttons(ctx: Context, objection: Objection) -> list[Button]:
         buttons += _list_amendment_buttons(ctx, objection)
     if objection.state == ObjectionStatus.ANSWERED and passes_guard(permissions.require_can_maintain, ctx, objection):
         buttons += cards.make_resolve_or_maintain_buttons(objection)
-    if is_member:
-        offer(Text("Support"), SupportObjection, permissions.require_can_support)
+    if is_member and passes_guard(permissions.require_can_support, ctx, objection):
+        buttons.append(cards.make_support_button(objection))
     if is_facilitator:
         offer(Text("Overrule"), OverruleObjection, permissions.require_can_overrule)
         offer(Text("Treat as objection"), EscalateCommentToObjection, permissions.require_can_escalate_comment)
@@ -90,6 +93,13 @@ def list_objector_answers(ctx: Context, objection: Objection) -> list[Button]:
         maintain = partial(MaintainObjection, objection=objection)
         buttons.append(button_for(Text("No, keep my objection"), maintain, group_id))
     return buttons
+
+
+def _can_make_promised_change(ctx: Context, objection: Objection) -> bool:
+    if objection.resolution is not ResponseDisposition.CHANGES or objection.is_public_comment:
+        return False
+    can_edit = ctx.registry.commands[EditPoll.path].is_applicable_to_entity(ctx, "poll", objection.poll)
+    return can_edit and not list_changes_since_objection(ctx.tx, objection)
 
 
 def _has_role(ctx: Context, lowest: Role) -> bool:

@@ -19,10 +19,11 @@ from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.governance.objections import domain
-from commands.governance.objections.commands import UNRESOLVED_STATUSES, SupportObjection, VoteOnAmendments
+from commands.governance.objections.commands import UNRESOLVED_STATUSES, VoteOnAmendments
 from commands.governance.objections.domain import AmendmentVote
 from commands.governance.objections.selectors.objections import find_author_participant_number, list_amendments
 from commands.governance.objections.services import responding
+from commands.governance.objections.views.cards import make_support_button
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain import item_lists
 from commands.polls.domain.events import BindingPollEnded
@@ -56,9 +57,9 @@ def require_distinct_amendment_wording(ctx: Context, item: Poll, wording: str, p
             domain.collapse_whitespace(amendment.remedy) == domain.collapse_whitespace(wording)
             and find_author_participant_number(ctx, amendment) != participant
         ):
-            support = button_for(Text("Support"), partial(SupportObjection, objection=amendment), amendment.group_id)
+            support = make_support_button(amendment)
             raise CommandError(
-                Text("This amendment has already been proposed. You can support it."), buttons=(support,)
+                Text("This amendment has already been proposed. You can join that objection."), buttons=(support,)
             )
 
 

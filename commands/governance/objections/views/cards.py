@@ -27,6 +27,7 @@ from commands.governance.objections.commands import (
     ResolveObjection,
     RespondToObjection,
     ShowObjection,
+    SupportObjection,
     WithdrawObjection,
 )
 from commands.polls.commands.editing import EditPoll
@@ -68,6 +69,12 @@ def make_edit_objection_button(objection: Objection) -> Button:
 def make_withdraw_button(objection: Objection) -> Button:
     """Return the button that withdraws an objection, or the support for it."""
     return button_for(Text("Withdraw"), partial(WithdrawObjection, objection=objection), objection.group_id)
+
+
+def make_support_button(objection: Objection) -> Button:
+    """Return the button that joins someone else's objection, or supports their comment."""
+    label = Text("Support comment") if objection.is_comment else Text("I also object")
+    return button_for(label, partial(SupportObjection, objection=objection), objection.group_id)
 
 
 def make_edit_poll_button(objection: Objection) -> Button:
@@ -117,8 +124,18 @@ def render_objection(
     if objection.remedy:
         texts.append(format_remedy(format_text_or_erased_placeholder(objection.remedy), objection.poll.item_number))
     if supporters:
-        texts.append(Text("Supported by {names}.", names=join_and(*supporters)))
+        names = join_and(*supporters)
+        texts.append(
+            Text("Supported by {names}.", names=names)
+            if objection.is_comment
+            else Text("Also objecting: {names}.", names=names)
+        )
+    above: tuple[Block, ...] = ()
     if objection.response_seq:
+        if (support := make_support_button(objection)) in buttons:  # Below the response, it would seem to answer that.
+            above = to_blocks([join_lines(*texts), ButtonRow([support])])
+            texts = []
+            buttons = [button for button in buttons if button != support]
         name = format_participant(objection.responder)
         reply = format_text_or_erased_placeholder(objection.response)
         texts.append(Text("Response from {name}: {reply}", name=name, reply=reply))
@@ -133,7 +150,7 @@ def render_objection(
             texts.append(Text("Withdrawn."))
         case _:
             pass
-    return to_blocks([join_lines(*texts), ButtonRow(buttons)])
+    return to_blocks([above, join_lines(*texts), ButtonRow(buttons)])
 
 
 def format_remedy(remedy: LazyText, item_number: str) -> LazyText:

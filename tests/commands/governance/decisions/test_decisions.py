@@ -115,7 +115,7 @@ async def test_other_charters_require_a_neutral_facilitator(world: World) -> Non
     ana, ben, cleo, dan, _ = actors
     await ana.send('/poll open "Rough?" method:rough-consensus')
     await dan.send('/object P-2 "No budget"')
-    await ben.send("/object O-1 support")
+    await ben.send("/object O-1 support confirmed:yes")
     await world.advance(days=7)
     assert (
         "You proposed this poll. Only cleo can determine the outcome."
@@ -158,7 +158,7 @@ async def test_silent_supporter_of_an_objection_does_not_count_as_in_favor(world
     await ana.send('/call "Again?" closes:"in 3 days"')
     await people[2].send('/object P-2 "No budget"')
     for actor in (people[0], people[1], people[3]):
-        await actor.send("/object O-1 support")
+        await actor.send("/object O-1 support confirmed:yes")
     await world.advance(days=3)
     response = await ana.send('/outcome P-2 consensus "Nobody else said anything"', expect="refusal")
     assert "The votes in favour do not outnumber the votes against." in response.text

@@ -50,7 +50,10 @@ async def test_facilitator_can_accept_only_the_amendment_they_have_read(world: W
         "Your amendment is the same as the current text"
         in (await ben.send('/object P-1.2 "No" resolve:"Fees are  5 dollars."', expect="refusal")).text
     )
-    assert "[1] Support" in (await ben.send('/object P-1.2 "No" resolve:"Transfers are free."', expect="refusal")).text
+    assert (
+        "[1] I also object"
+        in (await ben.send('/object P-1.2 "No" resolve:"Transfers are free."', expect="refusal")).text
+    )
     assert (await dan.send("/amendment accept O-1", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     assert "Proposed amendment: Transfers are free." in (await ana.send("/objection show O-1")).text
     await cleo.send('/object P-1.2 "Too high" resolve:"Cleo gets all fees."')

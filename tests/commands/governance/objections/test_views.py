@@ -57,11 +57,8 @@ async def test_objector_is_asked_whether_the_response_resolves_it(world: World, 
 async def test_each_objection_command_has_the_expected_reply(world: World) -> None:
     ana, ben, chloe, dan = await open_consent_poll(world, "consent")
     await chloe.send(f'/object P-1 "{REASON}"')
-    response = await dan.send("/object O-1 support")
-    assert response.text == (
-        "Your support for this objection has been recorded. "
-        "You are counted as objecting unless you cast a different vote."
-    )
+    response = await dan.send("/object O-1 support confirmed:yes")
+    assert response.text == ("You also object. You are counted as objecting unless you cast a different vote.")
     assert f"chloé and 1 other person have objected. “{REASON}”" in response.get_post()
     await dan.send("/objection withdraw O-1")
     await ana.send('/objection respond O-1 "No." unchanged')

@@ -1,0 +1,135 @@
+"""The quick poll's page and form, joining an objection, whom to chase, and ticking off action items."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from storage.polls.polls import Poll
+from tests.support.scenarios.email_group import submit_web_form
+from tests.support.scenarios.groups import create_group
+from tests.support.web.browser import Browser
+from tests.support.web.journey import open_journey, with_and_without_scripts
+from tests.support.web.page_crawl import sign_in_as
+from tests.support.web.site import Site
+
+pytestmark = pytest.mark.small
+
+
+async def test_quick_poll_has_only_its_rows(site: Site) -> None:
+    ana, *_ = await create_group(site.world)
+    await ana.send('/poll "Where?" Geneva, Nairobi binding:no')
+    ben = await sign_in_as(site, "ben")
+
+    text = (await ben.click("Nairobi", await ben.get("/~1/P-1"))).visible_text
+
+    assert "Geneva 0 Nairobi 1 1 of 4 voted. Members see your vote. Non-binding. Who voted Nairobi ben" in text
+    assert "Abstain" not in text
+    assert "Nairobi 1" in (await ben.get("/~1/P-1?card=options")).visible_text
+    assert "Nairobi ben" in (await ben.get("/~1/P-1?card=voters")).visible_text
+
+
+@pytest.mark.parametrize("votes", ["after-close", "secret"])
+async def test_hidden_result_has_no_counts_or_names(site: Site, votes: str) -> None:
+    ana, *_ = await create_group(site.world)
+    await ana.send(f'/poll "Where?" Geneva, Nairobi binding:no votes:{votes}')
+    await ana.send("/vote P-1 Geneva")
+    ben = await sign_in_as(site, "ben")
+
+    page = await ben.get("/~1/P-1")
+
+    assert "Geneva Nairobi 1 of 4 voted." in page.visible_text
+    assert "Geneva ana" not in page.visible_text
+    assert 'class="share"' not in page.text
+    assert (await ben.get("/~1/P-1?card=voters")).status == 404
+
+
+@pytest.mark.parametrize(
+    ("method", "box", "is_binding"), [("choice", "", False), ("choice", "make_binding", True), ("vote", "", True)]
+)
+async def test_only_a_binding_result_has_a_quorum(site: Site, method: str, box: str, *, is_binding: bool) -> None:
+    await create_group(site.world)
+    ana = await sign_in_as(site, "ana")
+    values = {"question": "Where?", "options": "Geneva\nLima", "method": method, "+make_binding": box}
+
+    form = await submit_web_form(ana, "Preview", await ana.get("/~1/ask/poll.open?method=choice"), **values)
+    await submit_web_form(ana, "Post poll", form, **values)
+
+    assert ('id="f-quorum"' in form.text) is is_binding
+    assert (await site.world.read_db(lambda tx: tx.get_one(Poll, 1))).is_binding is is_binding
+
+
+async def test_joining_an_objection_asks_first_and_stands_above_the_response(site: Site) -> None:
+    ana, ben, cleo, dan = await create_group(site.world)
+    await ana.send('/consensus "Adopt the licence?"')
+    await ben.send('/object P-1 "Too short."')
+    await ana.send('/objection respond O-1 "We will say 90 days." changes')
+    await cleo.send("/vote P-1 agree")
+    client = await sign_in_as(site, "cleo")
+    page = await client.get("/~1/P-1")
+    for text in (page.visible_text, (await dan.send("/objection show O-1")).text):
+        assert text.index("I also object") < text.index("90 days")
+    assert "replaces your vote" not in (await dan.click("I also object", expect="prompt")).text
+
+    question = await client.click("I also object", page, expect="any")
+
+    assert "This replaces your vote, Agree" in question.visible_text
+    assert "Also objecting: cleo" in (await client.click("I also object", question)).visible_text
+    assert "Also objecting: cleo." in (await dan.send("/objection show O-1")).text
+
+
+async def test_promised_edit_is_offered_until_it_is_made(site: Site) -> None:
+    ana, ben, *_ = await create_group(site.world)
+    await ana.send('/consensus "Adopt the licence?"')
+    await ben.send('/object P-1 "Too short."')
+    await ana.send('/objection respond O-1 "We will say 90 days." changes')
+    client = await sign_in_as(site, "ana")
+    assert "Edit proposal" in (await client.get("/~1/P-1")).visible_text
+    assert "Edit proposal" not in (await ben.send("/objection show O-1")).text
+
+    await ana.send('/poll edit P-1 text:"Reviews take 90 days." confirmed:yes')
+
+    assert "Edit proposal" not in (await client.get("/~1/P-1")).visible_text
+
+
+@pytest.mark.postgres
+async def test_those_who_need_only_confirm_are_listed_apart(site: Site) -> None:
+    ana, ben, *_ = await create_group(
+        site.world, members={"ana": "government", "ben": "government", "cleo": "civil society"}
+    )
+    await ana.send('/poll "Adopt the licence?"')
+    await ben.send("/vote P-1 yes")
+    await ana.send('/poll edit P-1 text:"Reviews take 90 days." confirmed:yes')
+    client = await sign_in_as(site, "ana")
+
+    text = (await client.click("Remind them", await client.get("/~1/P-1"))).visible_text
+
+    assert "2 have not voted Reminder requested" in text
+    assert "Civil society cleo" in text
+    assert "1 needs to confirm their vote Government ben" in text
+    assert "1 needs to confirm their vote.\nGovernment: ben" in (await ana.send("/poll P-1")).text
+
+
+async def test_form_has_no_field_that_skips_a_confirmation(site: Site) -> None:
+    ana, *_ = await create_group(site.world)
+    await ana.send('/poll "Adopt the licence?"')
+    ben = await sign_in_as(site, "ben")
+
+    form = await ben.get("/~1/ask/objection.raise?poll=P-1&confirmed=yes")
+
+    assert 'name="f-text"' in form.text
+    assert "skip the confirmation" not in form.visible_text
+
+
+@with_and_without_scripts
+async def test_ticked_item_stays_in_the_list(site: Site, browser: Browser, *, scripts: bool) -> None:
+    ana, *_ = await create_group(site.world)
+    await ana.send('/action "Map the villages" @ben friday')
+    await ana.send('/action "Book a room" @cleo friday')
+    async with open_journey(browser, await sign_in_as(site, "ben"), "/~1/actions", scripts=scripts) as journey:
+        await expect(journey.page.locator(".done-box")).to_have_count(1)
+        await journey.press("Mark as done: Map the villages")
+        await expect(journey.page.locator("#A-1")).to_contain_text("Marked as done by you")
+        await journey.check_page()
+        await journey.press("Undo")
+        await expect(journey.page.get_by_label("Mark as done: Map the villages")).to_be_visible()
