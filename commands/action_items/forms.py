@@ -132,7 +132,7 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
             local_to_utc(datetime.combine(item.due_day, time(12)), ctx.locale.timezone) if item.due_day else item.due_at
         )
         form = form.update_field("due", value=due_dates.format_due_field(ctx, item), initial_datetime=shown)
-    form = form.update_field("text", required=True).update_field("each", required=True).with_initial_values(values)
+    form = form.require_fields("text", "each").with_initial_values(values)
     return replace(form, subtitle=format_recurrence(item, ctx.now) or form.subtitle)
 
 

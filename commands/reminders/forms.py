@@ -45,11 +45,13 @@ def customize_add_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -
 @pass_entity("reminder")
 def customize_edit_form(ctx: Context, reminder: Reminder, arguments: Mapping[str, Any], form: Form) -> Form:
     """Show the reminder's current values, and the fields of a series only if it repeats."""
-    form = _customize_audience_field(ctx, form).with_initial_values({"text": reminder.text})
+    form = _customize_audience_field(ctx, form).require_fields("text").with_initial_values({"text": reminder.text})
     if reminder.series is not None:
         form = form.update_field("when", blank_label=Text("Only once, if you pick a date"))
         return add_series_subtitle(form, reminder.series, ctx.now, reminder.timezone)
-    form = form.with_initial_values({"when": views.format_time_field(reminder, ctx.locale.timezone)})
+    form = form.require_fields("when").with_initial_values(
+        {"when": views.format_time_field(reminder, ctx.locale.timezone)}
+    )
     return form.remove_fields(*(name for name in SERIES_FIELDS if not arguments.get(name)))
 
 

@@ -11,7 +11,7 @@ from hashlib import sha256
 from bot.blocks import Button
 from bot.dates.timezones import is_end_of_day
 from bot.domain.members import Role, get_effective_role
-from bot.framework.params import PersonRef
+from bot.framework.params import Cleared, PersonRef, get_edited_value
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.parse.member_lists import ListedPerson
@@ -133,10 +133,13 @@ def list_memberships_needing_seats(
             )
 
 
-def get_changed_region_and_affiliation(member: Member, region: str, affiliation: str) -> dict[str, str]:
-    """Return the region and affiliation, by field name, where they are not empty and differ from the member's."""
-    values = {"region": region, "affiliation": affiliation}
-    return {name: value for name, value in values.items() if value and value != getattr(member, name)}
+def get_changed_region_and_affiliation(member: Member, region: str, affiliation: str | Cleared) -> dict[str, str]:
+    """Return the region and affiliation, by field name, where they are given and differ from the member's."""
+    values = {
+        "region": region or member.region,
+        "affiliation": get_edited_value(affiliation or None, member.affiliation) or "",
+    }
+    return {name: value for name, value in values.items() if value != getattr(member, name)}
 
 
 _WEB_ADDRESS = re.compile(r"://|\bwww\.|\w\w\.[^\W\d_]{2}")

@@ -9,6 +9,7 @@ from bot.contracts.interactions import Reply
 from bot.errors import FormRequired
 from bot.framework.calls import undo_buttons_for
 from bot.framework.feature import passes_guard
+from bot.framework.params import get_edited_value
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import ShortDateTime, Text, verbatim_text
@@ -58,7 +59,7 @@ def stand_nominate_or_accept_seat(ctx: Context, command: NominateCandidate) -> R
     if command.other and command.who is None:
         raise FormRequired(NominateCandidate.path)
     if command.who is not None and command.who.membership_id != ctx.membership.id:
-        member = candidacy.nominate_member(ctx, poll, command.who, command.statement)
+        member = candidacy.nominate_member(ctx, poll, command.who, get_edited_value(command.statement, None) or "")
         confirmation = Text("{name} has been nominated, and must accept.", name=member.name)
         notified = forecast.make_participant_forecast(
             ctx, [member.participant_number], policies.CANDIDACY, deadline=poll.closes_at

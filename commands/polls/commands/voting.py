@@ -9,6 +9,7 @@ from bot.framework.feature import JoinPrompt
 from bot.framework.params import (
     BoolParam,
     ChoiceParam,
+    Cleared,
     EntityParam,
     IntParam,
     LongTextParam,
@@ -153,14 +154,15 @@ class NominateCandidate(Command):
 
     poll: Annotated[Poll, EntityParam("poll", description=Text("the election, such as P-1"))]
     statement: Annotated[
-        str,
+        str | Cleared | None,
         LongTextParam(
             description=Text("your candidate statement, or a message to the nominee"),
             label=Text("Candidate statement"),
             hint=Text("Members will be able to read your statement."),
             max_length=MAX_CANDIDATE_STATEMENT_LENGTH,
+            is_clearable=True,
         ),
-    ] = ""
+    ] = None
     who: Annotated[
         PersonRef | None,
         PersonParam(description=Text("the nominee, if you are nominating someone else"), label=Text("Who?")),

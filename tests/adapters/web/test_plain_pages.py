@@ -25,11 +25,11 @@ async def test_quick_poll_has_only_its_rows(site: Site) -> None:
 
     assert "Geneva 0 Nairobi 1 1 of 4 voted. Members see your vote. Non-binding. Who voted Nairobi ben" in text
     assert "Abstain" not in text
-    assert "Nairobi 1" in (await ben.get("/~1/P-1?card=options")).visible_text
-    assert "Nairobi ben" in (await ben.get("/~1/P-1?card=voters")).visible_text
+    assert "1 of 4 voted." in (await ben.get("/~1/P-1?card=options")).text
+    assert "<bdi>ben</bdi>" in (await ben.get("/~1/P-1?card=voters")).text
 
 
-@pytest.mark.parametrize("votes", ["after-close", "secret"])
+@pytest.mark.parametrize("votes", ["after", "secret"])
 async def test_hidden_result_has_no_counts_or_names(site: Site, votes: str) -> None:
     ana, *_ = await create_group(site.world)
     await ana.send(f'/poll "Where?" Geneva, Nairobi binding:no votes:{votes}')

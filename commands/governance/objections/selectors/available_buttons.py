@@ -31,7 +31,7 @@ from commands.governance.objections.commands import (
 )
 from commands.governance.objections.views import cards, discussion
 from commands.polls.commands.editing import EditPoll
-from commands.polls.selectors.versions import list_changes_since_objection
+from commands.polls.selectors.versions import find_change_since_last_word
 from commands.polls.views.consensus import list_vote_buttons
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.states import PollStatus
@@ -99,7 +99,7 @@ def _can_make_promised_change(ctx: Context, objection: Objection) -> bool:
     if objection.resolution is not ResponseDisposition.CHANGES or objection.is_public_comment:
         return False
     can_edit = ctx.registry.commands[EditPoll.path].is_applicable_to_entity(ctx, "poll", objection.poll)
-    return can_edit and not list_changes_since_objection(ctx.tx, objection)
+    return can_edit and not find_change_since_last_word(ctx.tx, objection)
 
 
 def _has_role(ctx: Context, lowest: Role) -> bool:

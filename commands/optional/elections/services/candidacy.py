@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from bot.domain.delivery_log import Speed
 from bot.errors import CommandError, invalid_argument_error, require_change
-from bot.framework.params import PersonRef
+from bot.framework.params import Cleared, PersonRef, get_edited_value
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text
@@ -28,7 +28,7 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 
 
-def add_candidacy(ctx: Context, poll: Poll, statement: str) -> None:
+def add_candidacy(ctx: Context, poll: Poll, statement: str | Cleared | None) -> None:
     """Make the caller a candidate, or update their statement if they already are one.
 
     It is refused if nominations are closed, the caller is not eligible, nothing would change, the ballot is
@@ -41,7 +41,7 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str) -> None:
     permissions.require_eligible_candidate(ctx, poll, election, member)
     candidates = elections.list_candidates(tx, election.id)
     existing = selectors.find_own_candidacy(ctx, candidates)
-    statement = statement or (existing.statement if existing else "")
+    statement = get_edited_value(statement, existing.statement if existing else None) or ""
     organization, term = get_affiliation_and_consecutive_term_count(member, election)
     before = existing and (existing.status, existing.statement, existing.organization, existing.term_number)
     require_change(before, (CandidateStatus.STANDING, statement, organization, term))

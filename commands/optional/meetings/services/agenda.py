@@ -8,6 +8,7 @@ from typing import Final
 
 from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error, require_change
+from bot.framework.params import get_edited_value
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text
@@ -121,7 +122,7 @@ def edit_agenda_item(ctx: Context, command: EditAgendaItem) -> None:
         ]
         position = sum(other.stored_item in others for other in preceding)
         order = [*others[:position], item, *others[position:]]
-    minutes = command.minutes or item.duration_minutes
+    minutes = get_edited_value(command.minutes, item.duration_minutes)
     require_change((item.text, item.duration_minutes, items), (command.text or item.text, minutes, order))
     seq = audit.log_event(
         ctx, MeetingAudit.AGENDA_ITEM_EDITED, meeting, _make_audit_facts(ctx, item), text=command.text
