@@ -70,12 +70,12 @@ async def test_new_item_does_not_shift_the_next_page(site: Site, amina: WebClien
 
 async def test_change_returns_to_the_list_and_can_be_undone(amina: WebClient) -> None:
     page = await amina.get("/harmattan/actions?sort=id")
-    assert page.text.count(">Mark as done</button>") == 1, "only for her own item"
+    assert page.text.count('class="done-box"') == 1, "only for her own item"
     page = await amina.click("Mark as done", page)
-    assert "/harmattan/actions?sort=id&flash=" in page.url
-    assert list_ids(page) == ["A-1", "A-3"]
+    assert "/harmattan/actions?sort=id&keep=2&flash=" in page.url
+    assert list_ids(await amina.get("/harmattan/actions?sort=id")) == ["A-1", "A-3"]
     page = await amina.click("Undo", page)
-    assert "/harmattan/actions?sort=id&flash=" in page.url
+    assert "/harmattan/actions?sort=id&keep=2&flash=" in page.url
     assert "Was due Fri 4 Dec" in page.visible_text
 
 

@@ -25,11 +25,11 @@ async def assert_card_follows(client: WebClient, url: str, card_id: str, actor: 
 
 @pytest.mark.parametrize(
     ("card_id", "options"),
-    [("turnout", 'options:"Green, Black"'), ("totals", 'options:"Green, Black" votes:live binding:no')],
+    [("turnout", "binding:yes"), ("totals", "votes:live binding:no quorum:2"), ("options", ""), ("voters", "")],
 )
 async def test_poll_card_follows_the_votes(site: Site, chair: WebClient, card_id: str, options: str) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
-    await ana.send(f'/poll open "Tea?" {options}')
+    await ana.send(f'/poll open "Tea?" options:"Green, Black" {options}')
     await ana.send("/vote P-1 Green")
     await assert_card_follows(chair, "/harmattan/P-1", card_id, ben, "/vote P-1 Green")
 

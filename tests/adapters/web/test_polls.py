@@ -255,7 +255,7 @@ async def test_choosing_a_time_closes_the_poll_and_schedules_one_meeting(site: S
 
 async def test_new_poll_form_explains_the_rule_and_counts_the_voters(site: Site, amina: WebClient) -> None:
     form = await amina.get("/harmattan/ask/poll.open")
-    assert "Group default: a majority A simple majority is required." in form.visible_text
+    assert form.visible_text.count("Passes with a majority") == 1
     assert "usual" in list_selected(form.text)
     assert "Who can vote 3 Government 2 Civil society 1" in form.visible_text
 
@@ -287,7 +287,7 @@ async def test_voter_adds_an_option_and_is_held_to_the_limit(site: Site, amina: 
     page = await amina.get("/harmattan/P-1")
     assert "&lt;b&gt;Suva" in page.text
     assert "Choose up to 2 options." in page.visible_text
-    refused = await amina.click("Submit vote", page, **{"f-choice": "#1|#2|#4"})
+    refused = await amina.click("Vote", page, **{"f-choice": "#1|#2|#4"})
     assert "too many options" in refused.visible_text
     assert list_selected(refused.text) == ["#1", "#2", "#4"]
 

@@ -118,7 +118,7 @@ async def test_vote_changed_during_a_slow_request_counts(site: Site, ana: WebCli
     async with open_journey(browser, ana, "/harmattan/P-2") as journey:
         choices = journey.page.get_by_role("button", name=re.compile("Tea|Coffee"))
         await choices.evaluate_all("all => all.forEach(choice => choice.click())")
-        await expect(journey.page.locator("#vote")).to_contain_text("Your vote: Coffee")
+        await expect(journey.page.locator("#vote [aria-current]")).to_contain_text("Coffee")
 
 
 async def test_button_counts_again_after_its_opposite(site: Site, ana: WebClient, browser: Browser) -> None:

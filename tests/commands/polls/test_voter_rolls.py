@@ -132,7 +132,7 @@ async def test_managers_see_who_has_not_voted_before_and_after_reminding(world: 
     ana, ben, cleo, _ = await create_group(world)
     await ben.send('/poll "Adopt?"')
     await ben.send("/vote P-1 yes")
-    missing = "Civil society: cleo and dan\nGovernment: ana"
+    missing = "Civil society: dan\nGovernment: ana\nPrivate sector: cleo"
     assert f"3 have not voted.\n{missing}" in (await ben.send("/poll P-1")).text
     await ben.send("/poll remind P-1")
     assert missing in (await ana.send("/poll P-1")).text

@@ -44,7 +44,9 @@ SECRET = "a-secret-of-more-than-thirty-two-letters"
 _FREE_PORTS: list[tuple[int, int]] = []
 """The ports of closed sites. Reusing an address lets the next site restore a snapshot (see site_snapshot.py)."""
 _FIELD = re.compile(r'<input type="hidden" name="([^"]+)" value="([^"]*)">')
-_BUTTON = re.compile(r'<button[^>]*name="([^"]+)" value="([^"]*)"[^>]*>(?:\s*<span class="grow"><bdi>)?([^<]*)')
+_BUTTON = re.compile(
+    r'<button[^>]*name="([^"]+)" value="([^"]*)"[^>]*>(?:\s*<span class="grow"><bdi>|<span class="unseen">)?([^<]*)'
+)
 _INLINE_BUTTON = re.compile(r'<button[^>]*form="opens".*?</button>')
 _FORM = re.compile(r'<form[^>]*action="([^"]+)"[^>]*>(.*?)</form>', re.DOTALL)
 
