@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col, select
 
+from bot.domain.polls.methods import VotingMethod
 from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 from storage.db.base import format_short_id, get_relationship
 from storage.db.session import Session
@@ -39,6 +40,7 @@ class PassageKind(Enum):
     OBJECTION = auto()
     COMMENT = auto()
     RESPONSE = auto()
+    ANSWER = auto()
     REASON = auto()
     NOTE = auto()
 
@@ -151,17 +153,24 @@ def _list_discussions(session: Session, polls: sa.ColumnElement[bool]) -> Iterat
 def _list_reasons(session: Session, polls: sa.ColumnElement[bool]) -> Iterator[tuple[int, Passage]]:
     """Yield the reasons for the votes that count in some polls, with each poll's number."""
     query = (
-        sa.select(col(Poll.number), sa.func.min(col(Poll.item_number)), col(Ballot.reason), col(Membership.name))
+        sa.select(
+            col(Poll.number),
+            sa.func.min(col(Poll.item_number)),
+            col(Ballot.reason),
+            col(Membership.name),
+            col(Poll.method),
+        )
         .join_from(Poll, Ballot, col(Ballot.poll_id) == Poll.id)
         .join(Membership, col(Membership.id) == Ballot.membership_id)
         .where(polls, HAS_REASON_CONDITION, is_counted_condition(col(Poll.id)))
         # A vote on several items stores its reason with each.
-        .group_by(col(Poll.number), col(Membership.id), col(Ballot.reason))
+        .group_by(col(Poll.number), col(Poll.method), col(Membership.id), col(Ballot.reason))
         .order_by(sa.func.min(col(Ballot.cast_at)), col(Membership.id))
     )
-    for number, item_number, reason, name in session.exec(query):
+    for number, item_number, reason, name, method in session.exec(query):
         short_id = format_short_id("P", number, item_number)
-        yield number, Passage(reason, PassageKind.REASON, author_name=name, poll_short_id=short_id)
+        kind = PassageKind.ANSWER if method is VotingMethod.ANSWERS else PassageKind.REASON
+        yield number, Passage(reason, kind, author_name=name, poll_short_id=short_id)
 
 
 def list_action_records(session: Session, group_id: int, since: datetime, *, with_notes: bool) -> list[Record]:

@@ -8,6 +8,7 @@ SHOW_INVITATION_COMMAND_PATH: Final = "member invitation"
 """The command that shows an invited person who invited them."""
 ACCEPT_INVITATION_PATH: Final = "member accept"
 """The command that accepts an invitation, and does nothing else."""
+ANSWER_PATH: Final = "answer add"
 VOTE_PATH: Final = "poll vote"
 """The command that casts a ballot."""
 BALLOT_ARGUMENT: Final = ("section", "ballot")

@@ -38,6 +38,7 @@ class OpenBusiness:
     serving: list[LazyText]
     serving_next: list[LazyText]
     polls: list[LazyText]
+    questions: list[LazyText]
     records: list[LazyText]
     nominations: list[LazyText]
     action_items: list[LazyText]
@@ -105,8 +106,14 @@ def _collect_business(context: MessageContext[UnitOfWork], group: GroupProfile) 
         serving=[item.text for item in list_items(SummarySection.CURRENT_TURNS)],
         serving_next=[item.text for item in list_items(SummarySection.NEXT_TURNS)],
         polls=make_lines(
-            [item for item in open_items if not (item.is_call_for_nominations or item.is_record)], MAX_POLLS_SHOWN
+            [
+                item
+                for item in open_items
+                if not (item.is_call_for_nominations or item.is_record or item.collects_answers)
+            ],
+            MAX_POLLS_SHOWN,
         ),
+        questions=make_lines([item for item in open_items if item.collects_answers], MAX_POLLS_SHOWN),
         records=make_lines([item for item in open_items if item.is_record], MAX_POLLS_SHOWN),
         nominations=make_lines([item for item in open_items if item.is_call_for_nominations], MAX_POLLS_SHOWN),
         action_items=[item.text for item in list_items(SummarySection.ACTION_ITEMS)],
@@ -121,6 +128,7 @@ def _render_sections(business: OpenBusiness) -> Iterator[Part]:
         yield join_lines(*business.serving)
     yield [Footnote(line) for line in business.serving_next]
     yield _format_section(Text("Vote now"), business.polls)
+    yield _format_section(Text("Questions"), business.questions)
     yield _format_section(Text("Already agreed"), business.records)
     yield _format_section(Text("Nominations"), business.nominations)
     yield business.action_items

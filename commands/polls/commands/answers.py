@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Permission, SlashCommand
-from bot.framework.params import EntityParam, LongTextParam, PersonParam, PersonRef
+from bot.framework.params import EntityParam, IntParam, LongTextParam, PersonParam, PersonRef
 from bot.i18n import Text
 from commands.polls.commands.params import MAX_REASON_LENGTH, PollCommand, TextDigestParam
 from storage.polls.polls import Poll
@@ -33,9 +33,15 @@ class DeleteAnswer(PollCommand):
     permission = Permission.OBSERVER
     allows_api_tokens = True
     example = "/answer remove P-1"
-    form = FormSpec(Text("Delete answer"), ("who",))
+    form = FormSpec(Text("Delete answer"))
     confirm = Confirm(Text("Delete this answer? It cannot be restored."), when=ConfirmWhen.ALWAYS | ConfirmWhen.BATCH)
 
     who: Annotated[PersonRef | None, PersonParam(description=Text("its author (default: you)"), label=Text("Who?"))] = (
         None
     )
+    author: Annotated[
+        int | None,
+        IntParam(
+            description=Text("the number of its author, who may have left"), min_value=1, max_value=10**9, hidden=True
+        ),
+    ] = None

@@ -56,5 +56,5 @@ def answer_question(ctx: Context, command: AnswerQuestion) -> Reply:
 @router.command(guards={"poll": require_question})
 def delete_answer(ctx: Context, command: DeleteAnswer) -> Reply:
     """Delete the caller's answer or, for a facilitator, anybody's."""
-    casting.delete_answer(ctx, command.poll, command.who)
+    casting.delete_answer(ctx, command)
     return Reply.from_text(Text("Answer deleted."))

@@ -68,5 +68,8 @@ def _list_buttons(ctx: Context, poll: Poll, vote: NamedVote) -> Iterator[Button]
     yield button_for(Text("Add action item"), add, poll.group_id, open_form=True)
     if can_delete_answer(ctx, vote.participant_number):
         yield button_for(
-            Text("Delete"), partial(DeleteAnswer, poll=poll, who=author), poll.group_id, style=ButtonStyle.DANGER
+            Text("Delete"),
+            partial(DeleteAnswer, poll=poll, author=vote.participant_number),
+            poll.group_id,
+            style=ButtonStyle.DANGER,
         )

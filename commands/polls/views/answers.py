@@ -11,7 +11,7 @@ from bot.contracts.interactions import Reply
 from bot.domain.polls.methods import ABSTAIN, ANSWER
 from bot.domain.polls.results import PollResult
 from bot.framework.buttons import make_command_menu
-from bot.framework.calls import button_for
+from bot.framework.calls import SELECTED, button_for, select_for
 from bot.i18n import Bold, LazyText, Plural, Quoted, ShortDateTime, ShortDay, Text, TextArg, join_and, to_text
 from bot.rendering.phrases import (
     format_name_or_placeholder,
@@ -60,16 +60,23 @@ def render_card_body(details: PollDetails) -> list[Part]:
 
 
 def render_details(
-    details: PollDetails, page: Sequence[NamedVote], buttons: Iterable[Button | None], manage_buttons: Sequence[Button]
+    details: PollDetails,
+    page: Sequence[NamedVote],
+    deletable: Sequence[NamedVote],
+    buttons: Iterable[Button | None],
+    manage_buttons: Sequence[Button],
 ) -> tuple[Block, ...]:
     """Render a question with one page of its answers in full."""
     poll = details.poll
+    authors = [(format_name_or_placeholder(vote.name), str(vote.participant_number)) for vote in deletable]
+    delete = partial(DeleteAnswer, poll=poll, author=SELECTED)
     return to_blocks(
         [
             Heading(poll.question),
             render_text(poll, is_full=True),
             map(_format_answer, page),
             ButtonRow(buttons),
+            select_for(Text("Delete an answer"), delete, poll.group_id, authors) if authors else None,
             make_command_menu(Text("Manage question"), manage_buttons) if manage_buttons else None,
             _render_footer(details),
         ]

@@ -79,6 +79,9 @@ def _make_snippet(
     if passage.kind is PassageKind.REASON:
         label = Text("Reason given by {name}", name=format_name_or_placeholder(passage.author_name))
         page = f"{passage.poll_short_id}/votes"
+    elif passage.kind is PassageKind.ANSWER:
+        label = Text("Answer from {name}", name=format_name_or_placeholder(passage.author_name))
+        page = record.short_id
     elif passage.number is None:
         return SearchSnippet(spans=spans, source_label=None, page=record.short_id)
     elif passage.kind is PassageKind.NOTE:

@@ -61,3 +61,9 @@ async def test_data_export_is_sent_as_attachment(simulation: Simulation, ana: Me
     stored = json.loads(await attachment.read())
     assert "Ana" in json.dumps(stored)
     assert all(f"Wash cup {number}" in json.dumps(stored) for number in range(15))
+
+
+async def test_question_is_asked_from_the_picker_and_answered_in_a_modal(simulation: Simulation, ana: Member) -> None:
+    await ana.run_command("ask", question="Any news?", every="every monday")
+    form = await ana.click("Answer", simulation.get_message("# Any news?"))
+    assert "Answer posted." in (await ana.submit_modal(form, text="New maps, @everyone")).text
