@@ -29,7 +29,7 @@ from bot.domain.members import PersonProfile, resolve_locale
 from bot.engine import auto_join, prompts
 from bot.engine.entity_finder import find_lookup_for_omitted_id, infer_omitted_entity_id
 from bot.engine.execution import CommandExecutor, CommandStepRunner, execute_idempotently, get_lane, sync_membership
-from bot.engine.forms import is_missing_arguments_error
+from bot.engine.forms import can_ask_in_form
 from bot.engine.live_check import answer_live_check, find_live_check_key
 from bot.engine.profile_sync import ProfileSync
 from bot.engine.user_queue import PerUserQueue
@@ -397,9 +397,7 @@ class Engine(Generic[T]):
                     lambda tx: drop_refused_buttons(self.make_context(tx, request, arguments), reply.blocks)
                 )
                 reply = replace(reply, blocks=usable)
-            if request.source is RequestSource.CLICK and is_missing_arguments_error(
-                prepared.signature, arguments, error
-            ):
+            if request.source is RequestSource.CLICK and can_ask_in_form(prepared.signature, arguments, error):
                 return (
                     await self.prompt_user(replace(prepared, errors=error.field_errors, is_form_requested=True))
                     or reply

@@ -489,9 +489,11 @@ def _fits_in_menu(choices: Sequence[Suggestion]) -> bool:
     )
 
 
-def is_missing_arguments_error(signature: CommandSignature, arguments: Mapping[str, str], error: CommandError) -> bool:
-    """Return whether an error concerns only omitted arguments, which a form can ask for."""
-    params = signature.params_by_name
-    return bool(error.field_errors) and all(
-        field_error.field in params and not arguments.get(field_error.field) for field_error in error.field_errors
-    )
+def can_ask_in_form(signature: CommandSignature, arguments: Mapping[str, str], error: CommandError) -> bool:
+    """Return whether a click's error concerns only omitted arguments, or the long text of a page's own form."""
+    askable = {
+        name
+        for name, param in signature.params_by_name.items()
+        if not arguments.get(name) or (param.required and isinstance(param.type, LongTextParam))
+    }
+    return bool(error.field_errors) and all(field_error.field in askable for field_error in error.field_errors)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.support.scenarios.web_members import add_web_member, create_web_group
@@ -40,7 +42,9 @@ async def test_answer_becomes_a_task_and_can_be_deleted_after_its_author_left(
     await amina.click("Post answer", await amina.get(PAGE), **{"f-text": "Draw the maps"})
     await site.world.advance(days=days)
     ana = await sign_in_as(site, "ana")
-    await ana.click("Add action item", await ana.click("Add action item", await ana.get(PAGE)))
+    form = await ana.click("Add action item", await ana.get(PAGE))
+    assert re.search('name="f-text"[^<]*Draw the maps', form.text)
+    await ana.click("Add action item", form)
     task = (await site.world.get_actor("ana").send("/action show A-1")).text
     assert "Draw the maps" in task
     assert "Amina" in task
@@ -75,5 +79,5 @@ async def test_only_members_read_answers(site: Site, amina: WebClient) -> None:
 
 async def test_poll_form_posts_a_question(amina: WebClient) -> None:
     form = await amina.get("/harmattan/ask/poll.open?method=answers")
-    page = await amina.click("Post poll", form, **{"f-question": "Any topics?"})
+    page = await amina.click("Post poll", form, **{"f-question": "Any topics?", "f-method": "answers"})
     assert "Post answer" in page.visible_text

@@ -185,7 +185,6 @@ def test_mistyped_command_gets_a_suggestion(text: str, nearest: str) -> None:
         ("where are my tasks?", ["action list", "action add"]),
         ("meeting I can't make it", ["meeting list", "meeting schedule"]),
         ("rotation when is mine", ["rotation show", "rotation create"]),
-        ('ask "Is it fair?"', []),
         ("pool our ideas for the launch", []),
     ],
 )
@@ -236,7 +235,9 @@ def test_only_everyday_commands_have_a_slash_name() -> None:
     assert sorted(names - {""}) == [
         "action",
         "agreed",
+        "answer",
         "apologies",
+        "ask",
         "away",
         "consensus",
         "help",

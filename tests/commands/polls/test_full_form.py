@@ -131,6 +131,6 @@ async def test_usual_type_is_selected_and_only_published_methods_follow(
     ana, *_ = await create_group(world, charter=preset)
     field = (await refresh_with_values(ana)).find_field("method")
     assert field
-    vote, consensus, _, _, *rest = (choice.value for choice in field.choices)
+    vote, consensus, _, _, _, *rest = (choice.value for choice in field.choices)
     assert field.value == {"Vote": vote, "Consensus": consensus}[selected]
     assert rest == others

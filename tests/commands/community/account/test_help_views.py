@@ -23,7 +23,7 @@ async def test_help_gives_examples_that_the_reader_may_run(world: World, snapsho
         view = format_view(world.last_response.blocks)
         assert view == snapshot
         for example in re.findall("`(.+)`", view):
-            await reader.send(example)
+            await reader.send(example.replace("Any topics", f"Topics for {reader.name}"))  # Not a duplicate.
 
 
 async def test_help_all_lists_what_the_reader_may_use(world: World) -> None:
