@@ -1,18 +1,25 @@
-"""The mark of the demo's database, and the invitees as whom its visitor can act."""
+"""The mark of the demo's database, the invitees as whom its visitor can act, and what the visitor has done."""
 
 from __future__ import annotations
 
 from contextlib import closing
+from datetime import datetime
 from typing import Final
 
 from sqlmodel import col, select
 
 from bot.addresses import AccountRef
 from bot.domain.members import JoinMethod
+from bot.domain.polls.methods import VotingMethod
+from bot.ids import ParticipantNumber
+from storage.audit import AuditEntry
 from storage.db.database import Database, translate_driver_errors
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.session import Session
 from storage.groups.tables import Account, Membership, Person
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
+from storage.reminders import Reminder
 
 _APPLICATION_ID: Final = int.from_bytes(b"CnvD")
 
@@ -47,3 +54,28 @@ def get_invitee_names(session: Session) -> dict[AccountRef, str]:
         Account.person_id == Person.id, col(Person.id).in_(invited)
     )
     return {account: name for account, name in session.exec(query.order_by(Person.name)) if account.is_email_account}
+
+
+def list_audit_kinds(session: Session, group_id: int, actor: ParticipantNumber, since: datetime) -> list[str]:
+    """List the kinds of audit entry that a participant has caused since a time."""
+    query = select(AuditEntry.kind).where(
+        AuditEntry.group_id == group_id, AuditEntry.actor_number == actor, AuditEntry.created_at >= since
+    )
+    return list(session.exec(query.distinct()))
+
+
+def has_reminder(session: Session, group_id: int, author: ParticipantNumber) -> bool:
+    """Return whether a participant has set a reminder."""
+    query = select(Reminder.id).where(Reminder.group_id == group_id, Reminder.author_number == author)
+    return session.exec(query).first() is not None
+
+
+def find_consensus_poll(session: Session, group_id: int, proposer: ParticipantNumber) -> Poll | None:
+    """Return a participant's latest consensus poll that is open or closed. Records do not count."""
+    query = select(Poll).where(
+        Poll.group_id == group_id,
+        Poll.proposer_number == proposer,
+        Poll.method == VotingMethod.CONSENT,
+        col(Poll.state).in_((PollStatus.OPEN, PollStatus.CLOSED)),
+    )
+    return next((poll for poll in session.exec(query.order_by(col(Poll.id).desc())).all() if not poll.is_record), None)

@@ -38,7 +38,15 @@ from adapters.web.demo.history import (
     make_web_account,
 )
 from adapters.web.demo.mailbox import DemoMailbox, StoredEmail
-from adapters.web.demo.tour import TOUR_POLL_PATH, TOUR_STEPS, TourStep
+from adapters.web.demo.tour import (
+    AGREEING_MEMBERS,
+    CONSENSUS_STEP,
+    RESULT_STEP,
+    TOUR_POLL_PATH,
+    TOUR_STEPS,
+    TourProgress,
+    TourStep,
+)
 from adapters.web.demo.views import CHAT_PATH, Conversation, format_day, list_picker_commands, render_bot_message
 from adapters.web.http.server import SECURITY_HEADERS
 from adapters.web.routes.guides import API_GUIDE_URL_PATH, SERVER_SETUP_GUIDE_URL_PATH
@@ -50,6 +58,7 @@ from bot.contracts.interactions import Form, Reply, Request, Response, UserLocal
 from bot.domain.members import MemberAccess
 from bot.engine.platform import PlatformServices
 from bot.framework.buttons import EDIT_DRAFT_PATH
+from bot.framework.context import CommandContext
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
@@ -58,7 +67,7 @@ from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
 from bot.system import VirtualClock
 
 _MAX_LOOKAHEAD: Final = timedelta(days=31)
-"""How far "Next event" moves the clock at most."""
+"""How far "Next event" or a step of the tour moves the clock at most."""
 _TIME_PER_REQUEST: Final = timedelta(milliseconds=100)
 """Rate limits and signing out would never expire on a clock that stands still."""
 _RESET_PATH: Final = "/demo/reset"
@@ -81,6 +90,8 @@ class DemoControls(BaseModel):
     chat_path: str = TOUR_POLL_PATH
     """The page on which the panel was last used. A narrow screen omits it from others, to which links lead."""
     api_token: str | None = None
+    agreed_poll_id: str | None = None
+    """The consensus poll to which the simulated members have agreed."""
 
 
 @frozen(kw_only=True)
@@ -102,6 +113,8 @@ class Visit:
     """Those of the open conversation."""
     unread_count: int = 0
     """The number of direct messages that the member has not seen."""
+    is_step_done: bool = False
+    """Whether the visitor has done what the tour's current step asks."""
 
     def get_stakeholder_position(self, name: str) -> int:
         """Return the position of a member's stakeholder group, from 1. Members without one come last."""
@@ -142,6 +155,7 @@ class DemoPages:
         *,
         controls: DemoControls,
         get_invitee_names: Callable[[Any], Mapping[AccountRef, str]],
+        load_progress: Callable[[CommandContext[Any]], TourProgress],
         save: Callable[[], Awaitable[None]],
     ) -> None:
         self.layout = PageLayout(demo=self)
@@ -149,6 +163,7 @@ class DemoPages:
         self.url = links.url
         self.controls = controls
         self._get_invitee_names = get_invitee_names
+        self._load_progress = load_progress
         self._save = save
         self._engine = services.engine
         self._scheduler = scheduler
@@ -157,8 +172,6 @@ class DemoPages:
         self._sessions = SessionCookies(links, services.engine.store, services.vault, clock)
         self._users = ConsoleUsers(full_names=FULL_NAMES)
         self._read_messages: set[MessageRef] = set(chat.messages)
-        self._is_line_sent = False
-        """Whether the visitor has sent a command during the tour's current step."""
         self._lock = asyncio.Lock()
 
     async def _create_api_token(self) -> None:
@@ -219,6 +232,8 @@ class DemoPages:
             yield
         finally:
             if http_request.method not in ("GET", "HEAD") and path != _RESET_PATH:
+                if self._tour_step is CONSENSUS_STEP:
+                    await self._simulate_agreement()
                 async with self._lock:
                     await self._scheduler.run_until_idle()
                 await self._save()
@@ -235,6 +250,7 @@ class DemoPages:
         invitees = self._get_invitee_names(tx)
         visit = replace(
             visit,
+            is_step_done=bool(self._tour_step and self._tour_step.is_done(self._load_progress(contexts[VISITOR]))),
             memberships={name: ctx.membership_or_none for name, ctx in contexts.items()},
             invitee_names={account: name for account, name in invitees.items() if account not in _USER_NAMES},
         )
@@ -274,7 +290,7 @@ class DemoPages:
     def suggested_line(self) -> str:
         """The command that the tour asks the current member to send in the open conversation, or ""."""
         step = self._tour_step
-        if step is None or self._is_line_sent:
+        if step is None or self.visit.is_step_done:
             return ""
         return step.line if step.conversation is self.controls.conversation else ""
 
@@ -331,13 +347,32 @@ class DemoPages:
         step = self._tour_step
         if step is None:
             return make_redirect(_get_next_path(fields))
-        self._is_line_sent = False
-        self.controls.chat_path = step.path
+        path = step.path
+        starts_at = step.starts_at
+        if step is RESULT_STEP and (await self._read_progress()).poll_id is None:  # The visitor has skipped a step.
+            await self._run_request(VISITOR, self._make_command_request(VISITOR, CONSENSUS_STEP.line))
+        if step is RESULT_STEP and (progress := await self._simulate_agreement()).poll_id:
+            path = f"{GROUP_PATH}/{progress.poll_id}"
+            starts_at = min(max(starts_at, progress.poll_closes_at), self.clock.now() + _MAX_LOOKAHEAD)
+        self.controls.chat_path = path
         if self.controls.conversation is not None:
             self.controls.conversation = step.conversation
         async with self._lock:
-            await advance_clock(self.clock, self._scheduler, max(step.starts_at - self.clock.now(), timedelta(0)))
-        return self._redirect_as(make_web_account(VISITOR), step.path)
+            await advance_clock(self.clock, self._scheduler, max(starts_at - self.clock.now(), timedelta(0)))
+        return self._redirect_as(make_web_account(VISITOR), path)
+
+    async def _read_progress(self) -> TourProgress:
+        request = self._make_command_request(VISITOR, "")
+        return await self._engine.store.read(lambda tx: self._load_progress(self._engine.make_context(tx, request, {})))
+
+    async def _simulate_agreement(self) -> TourProgress:
+        """Have members agree to the visitor's consensus poll, once, and return the progress that names it."""
+        progress = await self._read_progress()
+        if progress.poll_id not in (None, self.controls.agreed_poll_id):
+            self.controls.agreed_poll_id = progress.poll_id
+            for name in AGREEING_MEMBERS:
+                await self._engine.handle(self._make_command_request(name, f"/vote {progress.poll_id} agree"))
+        return progress
 
     async def _show_email(self, key: str) -> fastapi.Response:
         email = next((email for email in self._mailbox.emails if email.key == key), None)
@@ -377,7 +412,6 @@ class DemoPages:
             info = replace(request.platform_info, timezone=parse_timezone_cookie(http_request.headers))
             response = await self._run_request(name, replace(request, platform_info=info))
             if request.line:
-                self._is_line_sent = True
                 path = self._find_tour_page(response) or path
         self.controls.chat_path = path
         return make_redirect(f"{path}#chat-line")
