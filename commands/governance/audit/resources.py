@@ -7,32 +7,22 @@ from typing import Final
 
 from bot.domain import audit_export
 from bot.domain.audit_chain import ValidChain
-from bot.domain.polls.methods import VotingMethod
 from bot.domain.schemas import PAGE_SIZE, CursorPage
 from bot.errors import CommandError
 from bot.framework.feature import EntityLookup
 from bot.framework.resources import Query
 from bot.framework.visibility import is_entity_visible
-from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.audit import schemas, selectors, views
 from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
 from commands.governance.audit.schemas import AuditEntry, HashStatus
 from commands.governance.audit.selectors import MAX_UNCACHED_ENTRIES_FOR_PAGES
 from storage import audit
-from storage.audit_kinds import PollAudit
-from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 MAX_PUBLIC_ENTRIES: Final = 10
 MAX_SCANNED_ENTRIES: Final = 200
 """The number of entries that are searched for those that the public may see."""
-_LETTER_LABELS: Final[dict[str, Text]] = {
-    PollAudit.OPENED: Text("Letter opened"),
-    PollAudit.CLOSED: Text("Letter closed"),
-    PollAudit.CANCELLED: Text("Letter cancelled"),
-}
-"""A sign-on letter is logged as a poll."""
 
 
 def list_entries(ctx: Context, command: ShowAuditLog, filters: schemas.AuditFilters) -> CursorPage[AuditEntry]:
@@ -110,8 +100,6 @@ def _to_schemas(ctx: Context, rows: Sequence[audit.AuditEntry]) -> list[AuditEnt
         actor, action = selectors.describe_entry(ctx, row, names)
         subject = views.format_subject(row.subject, names)
         entity = entities.get(row.subject)
-        if isinstance(entity, Poll) and entity.method == VotingMethod.SIGNATURES:
-            action = _LETTER_LABELS.get(row.kind, action)
         return AuditEntry(
             id=row.seq,
             created_at=row.created_at,

@@ -10,9 +10,10 @@ from bot.domain import audit_export
 from bot.domain.audit_chain import ValidChain
 from bot.domain.audit_report import VerificationReport
 from bot.frozen import frozen
-from bot.i18n import Code, LazyText, Text
+from bot.i18n import LazyText, Text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import with_badge
+from commands.common.audit_labels import get_entry_label
 from commands.common.context import Context
 from commands.governance.audit import views
 from storage import audit
@@ -82,7 +83,7 @@ def describe_entry(
         actor = views.format_participant(entry.actor_number, name)
         if make_confusable_skeleton(name) == "convenor":
             actor = with_badge(actor, Text("a person, not the bot"))
-    return actor, ctx.registry.audit.descriptions.get(entry.kind, Text("{kind}", kind=Code(entry.kind)))
+    return actor, get_entry_label(ctx, entry)
 
 
 def export_log(ctx: Context) -> str:

@@ -8,6 +8,7 @@ from dataclasses import replace
 from bot.domain.delivery_log import MAX_ITEMS_FOR_NOTIFICATION_PLANNING, NEW_ITEM_NOTIFICATION_WINDOW
 from bot.framework.inbox import InboxItem
 from bot.rendering.phrases import format_lost_assignee, format_participant
+from commands.common.audit_labels import get_entry_label
 from commands.common.context import Context
 from commands.common.offices.announcement_texts import describe_announcement
 from commands.community.account.views import inbox
@@ -37,9 +38,7 @@ def list_change_notice_items(ctx: Context) -> Iterable[InboxItem]:
             yield from _list_announcement_items(ctx, notice)
             continue
         has_page = ctx.registry.find_page_command(notice.entry.subject) is not None
-        item = inbox.make_change_notice_item(
-            notice, ctx.registry.audit.descriptions[notice.entry.kind], has_page=has_page
-        )
+        item = inbox.make_change_notice_item(notice, get_entry_label(ctx, notice.entry), has_page=has_page)
         yield _name_lost_assignee(ctx, notice, item) if notice.entry.kind == ActionItemAudit.DECLINED else item
 
 

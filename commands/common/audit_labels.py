@@ -1,0 +1,105 @@
+"""The labels of audit entries.
+
+Several things share a kind of entry: a record is logged as a poll, and a guest's comment as an objection.
+Kinds are part of the hash chain, so the difference is made when an entry is read.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from typing import Final
+
+from bot.domain.polls.methods import VotingMethod
+from bot.i18n import Code, Text
+from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
+from commands.common.context import Context
+from storage import audit
+from storage.audit_kinds import BallotAudit, MemberAudit, ObjectionAudit, PollAudit
+from storage.objections import objections
+from storage.polls import polls
+from storage.session import UnitOfWork
+
+_COMMENT_LABELS: Final[Mapping[str, Text]] = {
+    ObjectionAudit.RAISED: Text("Comment posted"),
+    ObjectionAudit.EDITED: Text("Comment edited"),
+    ObjectionAudit.SUPPORTED: Text("Comment supported"),
+    ObjectionAudit.SUPPORT_WITHDRAWN: Text("Support for a comment withdrawn"),
+    ObjectionAudit.RESPONDED: Text("Response to a comment posted"),
+    ObjectionAudit.RESOLVED: Text("Response to a comment accepted"),
+    ObjectionAudit.MAINTAINED: Text("Comment maintained"),
+    ObjectionAudit.VOIDED: Text("Comment declared invalid"),
+    ObjectionAudit.RESTORED: Text("Comment restored"),
+    ObjectionAudit.WITHDRAWN: Text("Comment withdrawn"),
+}
+_RECORD_LABELS: Final[Mapping[str, Text]] = {
+    PollAudit.OPENED: Text("Agreement recorded"),
+    PollAudit.EDITED: Text("Record edited"),
+    PollAudit.CORRECTED: Text("Record’s spelling corrected"),
+    PollAudit.CANCELLED: Text("Record withdrawn"),
+    PollAudit.REOPENED: Text("Record restored"),
+    PollAudit.EXTENDED: Text("Deadline for disputes changed"),
+    PollAudit.POSTPONED: Text("Deadline for disputes changed"),
+    PollAudit.LAST_CALL: Text("Record extended for a last call"),
+    PollAudit.CLOSED: Text("Time for disputes ended"),
+    BallotAudit.CAST: Text("Response to a record given"),
+    BallotAudit.WITHDRAWN: Text("Response to a record withdrawn"),
+    ObjectionAudit.RAISED: Text("Record disputed"),
+    ObjectionAudit.EDITED: Text("Dispute edited"),
+    ObjectionAudit.SUPPORTED: Text("Dispute supported"),
+    ObjectionAudit.RESPONDED: Text("Response to a dispute posted"),
+    ObjectionAudit.RESOLVED: Text("Dispute resolved"),
+    ObjectionAudit.MAINTAINED: Text("Dispute maintained"),
+    ObjectionAudit.WITHDRAWN: Text("Dispute withdrawn"),
+}
+_DRAFT_LABELS: Final[Mapping[str, Text]] = {
+    PollAudit.EDITED: Text("Draft edited"),
+    PollAudit.CORRECTED: Text("Draft edited"),
+    PollAudit.CANCELLED: Text("Draft withdrawn"),
+    PollAudit.REOPENED: Text("Draft restored"),
+}
+_LABELS_BY_METHOD: Final[Mapping[VotingMethod, Mapping[str, Text]]] = {
+    VotingMethod.SIGNATURES: {
+        PollAudit.OPENED: Text("Letter opened"),
+        PollAudit.EDITED: Text("Letter edited"),
+        PollAudit.CLOSED: Text("Letter closed"),
+        PollAudit.CANCELLED: Text("Letter cancelled"),
+    },
+    VotingMethod.COMMENTS: {
+        PollAudit.OPENED: Text("Public comment period opened"),
+        PollAudit.CLOSED: Text("Public comment period closed"),
+        PollAudit.CANCELLED: Text("Public comment period cancelled"),
+    },
+}
+
+
+def get_entry_label(ctx: Context, entry: audit.AuditEntry) -> Text:
+    """Return what an entry says has happened, in the terms of what its subject was at the time."""
+    general = ctx.registry.audit.descriptions.get(entry.kind, Text("{kind}", kind=Code(entry.kind)))
+    if entry.kind == MemberAudit.JOINED and json.loads(entry.body).get("facts", {}).get("state") == "pending":
+        return Text("Request to join submitted")
+    if entry.subject.startswith("O-"):
+        return _get_objection_labels(ctx.tx, entry).get(entry.kind, general)
+    if entry.subject.startswith("P-"):
+        return _get_poll_labels(ctx.tx, entry).get(entry.kind, general)
+    return general
+
+
+def _get_objection_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[str, Text]:
+    objection = objections.find_by_number(tx, entry.group_id, parse_short_id_number(entry.subject, "o"))
+    escalation = audit.find_latest_of_kind(tx, entry.group_id, entry.subject, ObjectionAudit.ESCALATED)
+    if (objection and objection.is_comment) or (escalation and entry.seq < escalation.seq):
+        return _COMMENT_LABELS
+    return _RECORD_LABELS if objection and objection.poll.is_record else {}
+
+
+def _get_poll_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[str, Text]:
+    key = (entry.group_id, *parse_short_id_with_item(entry.subject, "p"))
+    poll = tx.read_once((polls.find_by_number, key), lambda: polls.find_by_number(tx, *key))
+    if poll is None:
+        return {}
+    if poll.shared_at and not poll.item_number and entry.kind in _DRAFT_LABELS:
+        opening = audit.find_latest_of_kind(tx, entry.group_id, entry.subject, PollAudit.OPENED)
+        if opening is None or entry.seq < opening.seq:
+            return _DRAFT_LABELS
+    return _RECORD_LABELS if poll.is_record else _LABELS_BY_METHOD.get(poll.method, {})

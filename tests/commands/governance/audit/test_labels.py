@@ -1,0 +1,43 @@
+"""The labels of entries whose kind several things share."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.web_members import create_web_group, submit_as_guest
+from tests.support.web.site import Site, fetch_page_as
+
+
+@pytest.mark.small
+async def test_record_and_its_dispute_are_not_called_a_poll_and_an_objection(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/agreed "Rent the hall" present:all')
+    await ben.send('/object P-1 "We only asked for a price"')
+    for log in ((await ana.send("/audit show")).text, await fetch_page_as(ana, "/tea/audit")):
+        assert "Agreement recorded" in log
+        assert "Record disputed" in log
+
+
+@pytest.mark.small
+async def test_edit_of_a_draft_keeps_its_label_once_voting_starts(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/draft "Rent the hall?"')
+    await ana.send('/poll edit P-1 question:"Buy a tent?"')
+    await ana.send("/poll start P-1 closes:friday")
+    assert "Draft edited" in (await ana.send("/audit show")).text
+
+
+@pytest.mark.small
+async def test_comment_is_called_an_objection_only_after_its_escalation(site: Site) -> None:
+    ana = await create_web_group(site)
+    await ana.send('/consensus "Rent the hall?"')
+    await submit_as_guest(site, "/harmattan/P-1", "Submit comment", "zoe@example.org", text="It has no ramp")
+    assert "Comment posted" in (await ana.send("/audit show")).text
+
+    await ana.send("/comment escalate O-1")
+    await ana.send('/objection respond O-1 "We will add one" changes')
+    log = (await ana.send("/audit show")).text
+    assert "Comment posted" in log
+    assert "Response to an objection posted" in log
