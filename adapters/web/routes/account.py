@@ -53,7 +53,7 @@ async def show_sign_in_form(site: SiteDep, http_request: fastapi.Request) -> fas
 
 
 async def _render_refusal(site: WebSite, http_request: fastapi.Request, *_: object) -> fastapi.Response:
-    return site.sign_in.render_page(http_request, Text("Request a sign-in link"), status=403)
+    return site.sign_in.render_unsaved_page(http_request)
 
 
 SubmissionDep = Annotated[FormSubmission, Depends(make_csrf_check(_render_refusal))]

@@ -9,14 +9,14 @@ from typing import Annotated
 import fastapi
 from fastapi import Depends
 
-from adapters.common.html.renderer import EMPTY_HTML, Html
+from adapters.common.html.renderer import Html
 from adapters.common.http import get_query
 from adapters.common.links.claims import PageClaims, SessionClaims
 from adapters.common.links.sessions import FormSubmission, parse_form_fields
 from adapters.common.links.signing import BadSignatureError, LinkExpiredError
 from adapters.common.templating import get_macro, use_locale
 from adapters.web.dependencies import QUEUE_VISITORS, MemberDep, ReaderDep, SessionDep, SiteDep, make_csrf_check
-from adapters.web.routing import LOCAL_PATH, create_page_router, make_redirect, negotiate_locale
+from adapters.web.routing import LOCAL_PATH, create_page_router, make_redirect
 from adapters.web.services.request_ids import make_request_id
 from adapters.web.services.requests import make_page_claims, make_request
 from adapters.web.services.responses import SIGN_IN_REDIRECT_FIELD_NAME
@@ -123,8 +123,7 @@ async def _render_refusal(
         case LinkExpiredError(claims=PageClaims() as page):
             return await _render_expired_page(site, page, http_request, session)
         case _:
-            footer = _render_submitted_text(http_request)
-            return site.sign_in.render_page(http_request, Text("Request a sign-in link"), status=403, footer=footer)
+            return site.sign_in.render_unsaved_page(http_request)
 
 
 SubmissionDep = Annotated[FormSubmission, Depends(make_csrf_check(_render_refusal))]
@@ -168,7 +167,7 @@ async def _render_expired_page(
             expiry_error = FieldError("", Text("This page expired while it was open. Please submit the form again."))
             return await render_form_error(site, request, claims, expiry_error)
     if session is None or session.user_key != page.user_key:
-        return site.sign_in.render_page(http_request, title, status=403, footer=_render_submitted_text(http_request))
+        return site.sign_in.render_unsaved_page(http_request, title)
     request = make_request(claims, http_request, session=session)
     advice = Paragraph(Text("Nothing was saved."))
     reply = Reply(
@@ -176,21 +175,12 @@ async def _render_expired_page(
         ErrorCode.NOT_ALLOWED,
         locale=(await site.responses.load_context(request)).locale,
     )
-    path = dict(parse_form_fields(http_request)).get("next", "").partition("#")[0]
+    fields = parse_form_fields(http_request)
+    path = dict(fields).get("next", "").partition("#")[0]
     with use_locale(reply.locale):
         button = get_macro(TEMPLATES, "macros/forms.html", "reload_button")(
             path if LOCAL_PATH.fullmatch(path) else "/inbox"
         )
     return await site.responses.render_page(
-        claims, reply, request, footer=Html(_render_submitted_text(http_request) + button)
+        claims, reply, request, footer=Html(render_submitted_text_for_copying(fields, reply.locale) + button)
     )
-
-
-def _render_submitted_text(http_request: fastapi.Request) -> Html:
-    """Render the text of a rejected submission, so that the user can copy it."""
-    try:
-        return render_submitted_text_for_copying(
-            parse_form_fields(http_request), negotiate_locale(http_request.headers)
-        )
-    except BadSignatureError:
-        return EMPTY_HTML

@@ -37,7 +37,6 @@ from adapters.web.views.forms import (
     parse_submission,
     render_html_field,
     render_html_form,
-    render_submitted_text_for_copying,
 )
 from adapters.web.views.layout import PageContext
 from bot.addresses import WEB_PLATFORM, ChannelRef, MessageRef, parse_email_address
@@ -97,7 +96,7 @@ async def _render_refusal(
         case LinkExpiredError(claims=PageClaims() as page):
             return await _render_expired_form(site, page, http_request, session)
         case _:
-            return make_redirect("/start")
+            return site.sign_in.render_unsaved_page(http_request)
 
 
 SubmissionDep = Annotated[FormSubmission, Depends(make_csrf_check(_render_refusal))]
@@ -201,8 +200,7 @@ async def _render_expired_form(
         return await _render_form(
             site, replace(make_page_claims(session), group_creation=grant), http_request, values, (expiry_error,)
         )
-    entered_text = render_submitted_text_for_copying(fields, negotiate_locale(http_request.headers))
-    return site.sign_in.render_page(http_request, Text("This page has expired"), status=403, footer=entered_text)
+    return site.sign_in.render_unsaved_page(http_request, Text("This page has expired"))
 
 
 async def _render_forbidden(site: WebSite, http_request: fastapi.Request) -> fastapi.Response:

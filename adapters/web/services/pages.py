@@ -289,6 +289,10 @@ class PublicPages(Generic[T]):
             "embedded_form": EMPTY_HTML,
             **extra,
         }
+        has_voted = getattr(models.get("poll"), "viewer_has_voted", False)
+        # A link that is restricted to its scope must not reveal what else is pending.
+        if page_context.toast and has_voted and not page_context.is_restricted:
+            context["pending"] = (await run_queries(self._engine, request, ["inbox"], optional=["inbox"]))[1]["inbox"]
         action = getattr(models.get(page.form_source), "form", None)
         if self._render_form and action and page_context.path:
             form_request = replace(request, source=RequestSource.FORM, path=action.command, arguments=action.arguments)

@@ -89,10 +89,12 @@ def _to_schema(ctx: Context, item: InboxItem, addresses: Mapping[int | None, str
         details=ctx.localize(entry.text).splitlines(),
         lead=ctx.localize_optional(item.lead),
         subject_id=entry.short_id or None,
+        topic_id=item.poll_short_id or item.short_id or None,
         group_address=addresses.get(item.group_id),
         due_at=item.due_at,
         is_overdue=item.is_overdue(ctx.now),
         is_problem=item.policy.rank is Rank.PROBLEM,
+        is_informational=item.is_informational,
         view=make_action(entry.title_link_button, ctx.localize) if entry.title_link_button else None,
         actions=[make_action(button, ctx.localize) for button in entry.buttons if not button.link_target],
     )

@@ -18,10 +18,14 @@ class InboxItem(Schema):
     """The request with which the details begin, such as "Vote by Fri 15 Jan, 19:00"."""
     subject_id: str | None
     """The short id of what it concerns, such as "P-1"."""
+    topic_id: str | None
+    """The short id that related items share: the poll's for an objection or a comment, and otherwise `subject_id`."""
     group_address: str | None
     due_at: AwareDatetime | None
     is_overdue: bool
     is_problem: bool
+    is_informational: bool
+    """Whether it is only news, and asks nothing of the caller."""
     view: Action | None
     """The command that shows its subject, if that has no id."""
     actions: list[Action]

@@ -77,7 +77,7 @@ async def test_cross_site_form_cannot_vote(site: Site, browser: Browser) -> None
         await _click_button(page, "Yes")
         await page.goto(trap)
         await _click_button(page, "Win a prize")
-        assert await page.locator("h1").inner_text() == "Request a sign-in link"
+        assert await page.locator("h1").inner_text() == "Please sign in again"
     assert "Yes: 1. No: 0" in await read_poll_result(site)
 
 

@@ -243,6 +243,7 @@ def _make_inbox_item(
         row_button=buttons[0],
         open_button=make_details_button(objection.poll),
         short_id=objection.short_id,
+        poll_short_id=objection.poll.short_id,
         key=objection.key,
         group_id=objection.group_id,
         version=make_version(

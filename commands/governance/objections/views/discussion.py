@@ -67,6 +67,7 @@ def make_inbox_item(comment: Objection) -> InboxItem:
         version=comment.key,  # An edit notifies nobody.
         policy=policies.PUBLIC_NOTICE,
         short_id=comment.short_id,
+        poll_short_id=comment.poll.short_id,
     )
 
 

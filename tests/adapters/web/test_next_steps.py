@@ -1,0 +1,56 @@
+"""What pages say needs a member: on the overview, after a vote, and after a submission that was not saved."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.web_members import add_web_member, create_web_group, open_emailed_poll
+from tests.support.web.site import Site, fetch_page_as
+
+pytestmark = pytest.mark.small
+
+
+async def test_overview_lists_a_proposal_once_and_no_finished_task(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await ana.send('/consensus "Meet monthly?"')
+    await ben.send('/object P-1 "Too often"')
+    await cleo.send('/object P-1 "Too rarely"')
+    await ana.send('/action add "Book the room" @ben friday')
+    await ben.send("/action done A-1")
+    assert "Book the room" in (await ana.send("/inbox")).text
+
+    page = await fetch_page_as(ana, "/tea")
+    assert page.count("Meet monthly?</a>") == 1
+    assert "2 more requests about this" in page
+    assert "Book the room" not in page
+
+
+async def test_vote_leads_to_the_next_request_unless_its_link_is_restricted(site: Site) -> None:
+    await create_web_group(site)
+    amina = await add_web_member(site)
+    link = await open_emailed_poll(site)
+    await open_emailed_poll(site, "Rent the hall?")
+
+    owner = site.make_client()
+    assert "Next: Rent the hall?" in (await owner.click("Yes", await owner.get(link))).visible_text
+    stranger = site.make_client()
+    forwarded = await stranger.click("No", await stranger.get(link))
+    assert forwarded.toast
+    assert "Rent the hall?" not in forwarded.text
+
+    assert 'class="next" href="/harmattan/P-2"' in (await amina.click("Yes", await amina.get("/harmattan/P-1"))).text
+    assert 'class="next"' not in (await amina.click("Yes", await amina.get("/harmattan/P-2"))).text
+
+
+async def test_submission_while_signed_out_says_that_nothing_was_saved(site: Site) -> None:
+    await create_web_group(site)
+    amina = await add_web_member(site)
+    await open_emailed_poll(site)
+    ballot = await amina.get("/harmattan/P-1")
+    amina.http.cookie_jar.clear()
+
+    page = await amina.click("Yes", ballot, expect="refusal")
+    assert "Nothing was saved." in page.visible_text
+    assert 'action="/in?next=%2Fharmattan%2FP-1"' in page.text
