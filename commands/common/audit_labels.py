@@ -65,6 +65,15 @@ _LABELS_BY_METHOD: Final[Mapping[VotingMethod, Mapping[str, Text]]] = {
         PollAudit.CLOSED: Text("Letter closed"),
         PollAudit.CANCELLED: Text("Letter cancelled"),
     },
+    VotingMethod.ANSWERS: {
+        PollAudit.SCHEDULED: Text("Question scheduled"),
+        PollAudit.OPENED: Text("Question asked"),
+        PollAudit.EDITED: Text("Question edited"),
+        PollAudit.CLOSED: Text("Question closed"),
+        PollAudit.CANCELLED: Text("Question cancelled"),
+        BallotAudit.CAST: Text("Question answered"),
+        BallotAudit.WITHDRAWN: Text("Answer withdrawn"),
+    },
     VotingMethod.COMMENTS: {
         PollAudit.OPENED: Text("Public comment period opened"),
         PollAudit.CLOSED: Text("Public comment period closed"),

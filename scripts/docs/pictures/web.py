@@ -22,7 +22,7 @@ from tests.support.scenarios.web_members import create_web_group, join_by_email
 from tests.support.web.browser import Browser, run_chromium
 from tests.support.web.site import Site, get_email_link, open_site
 
-DECISION_PATH = f"{GROUP_PATH}/D-5"
+DECISION_PATH = f"{GROUP_PATH}/D-3"
 REMOVE_DEMO_CONTROLS = 'document.querySelector(".demo-bar")?.remove()'
 _WEBP_QUALITY = 70
 """The lowest quality at which text has no visible compression artefacts."""

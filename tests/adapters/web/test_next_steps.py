@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.harness import World
-from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group, open_emailed_poll
 from tests.support.web.site import Site, fetch_page_as
 
@@ -14,10 +14,11 @@ pytestmark = pytest.mark.small
 
 async def test_overview_lists_a_proposal_once_and_no_finished_task(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
+    await publish_group(ana)
     await ana.send('/consensus "Meet monthly?"')
     await ben.send('/object P-1 "Too often"')
     await cleo.send('/object P-1 "Too rarely"')
-    await ana.send('/action add "Book the room" @ben friday')
+    await ana.send('/action add "Book the room" @ben')
     await ben.send("/action done A-1")
     assert "Book the room" in (await ana.send("/inbox")).text
 
@@ -53,4 +54,4 @@ async def test_submission_while_signed_out_says_that_nothing_was_saved(site: Sit
 
     page = await amina.click("Yes", ballot, expect="refusal")
     assert "Nothing was saved." in page.visible_text
-    assert 'action="/in?next=%2Fharmattan%2FP-1"' in page.text
+    assert 'action="/in?next=/harmattan/P-1"' in page.text
