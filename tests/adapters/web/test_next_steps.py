@@ -23,7 +23,7 @@ async def test_overview_lists_a_proposal_once_and_no_finished_task(world: World)
     assert "Book the room" in (await ana.send("/inbox")).text
 
     page = await fetch_page_as(ana, "/tea")
-    assert page.count("Meet monthly?</a>") == 1
+    assert page.count("Meet monthly?") == 1
     assert "2 more requests about this" in page
     assert "Book the room" not in page
 
