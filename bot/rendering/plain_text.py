@@ -250,8 +250,7 @@ def render_table_rows_as_lines(
                 counts = ", ".join(_format_counts(block.categories, numbers, render_line))
                 yield f"{render_line(_with_colon(label))} {counts}"
         case Table(is_list=True):
-            for title, details in block.rows:
-                yield from map(render_line, (Text("{cell}", cell=Bold(title)), details))
+            yield from (render_line(cell) for row in block.rows for cell in row)
         case Table() if len(block.header) == 2:
             yield from render_table_rows_as_lines(
                 FieldList(tuple((label, value) for label, value in block.rows)), render_line

@@ -19,6 +19,7 @@ from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import get_main_group_id, read_memberships
 from tests.support.scenarios.web_members import create_web_group
+from tests.support.web.api_client import create_api_client
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
 
@@ -299,3 +300,13 @@ async def test_lettered_option_is_chosen_by_its_text(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Which?" "a) Tea" "b) Coffee"')
     assert "b) Coffee" in (await ana.send("/vote P-1 coffee")).text
+
+
+async def test_api_keeps_doubtful_rows(site: Site) -> None:
+    ana, *_ = await create_group(site.world)
+    client = await create_api_client(site, ana)
+    await client.post("actions/import", {"items": "Zed: print it by Friday\nben to fold it this week"})
+    assert await site.world.read_db(list_tasks) == [
+        ("Zed: print it", None, "2026-12-04"),
+        ("Fold it this week", "ben", None),
+    ]

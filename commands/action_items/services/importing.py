@@ -29,7 +29,13 @@ from bot.framework.signature import get_signature
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.i18n.input_words import compile_localized_pattern
-from bot.parse.matchers import MAX_WORDS_PER_VALUE, NAME_SEPARATOR_PATTERN, is_mention, match_people
+from bot.parse.matchers import (
+    MAX_WORDS_PER_VALUE,
+    NAME_SEPARATOR_PATTERN,
+    NEXT_MEETING_PATTERN,
+    is_mention,
+    match_people,
+)
 from bot.parse.pasted_lists import (
     PEOPLE_TITLE_WORDS,
     SURPLUS_COLUMN,
@@ -46,7 +52,7 @@ from bot.rendering.role_labels import capitalize_first
 from bot.rendering.truncation import truncate_text
 from commands.action_items import permissions, selectors
 from commands.action_items.commands import MAX_NOTE_LENGTH, MAX_NOTES_PER_ITEM, NOBODY, AddActionItem, AssignedMembers
-from commands.action_items.domain import PastedItem
+from commands.action_items.domain import PastedItem, format_assignee_numbers
 from commands.action_items.services import due_dates, lifecycle, notes
 from commands.common.context import Context
 from storage.db.normalize import normalize_name
@@ -191,7 +197,8 @@ def _make_command(ctx: Context, arguments: dict[str, str]) -> AddActionItem:
     signature = get_signature(AddActionItem)
     values, _, errors = convert_arguments(signature, {"who": NOBODY} | arguments)
     require_valid_fields(errors)
-    command = AddActionItem(**{"text": "…"} | validate_arguments(ctx, signature, values))
+    values.setdefault("text", "…")  # The title is known only once the other values have been tried.
+    command = AddActionItem(**validate_arguments(ctx, signature, values))
     if command.decision is not None:
         permissions.require_decision_in_force(ctx, command.decision)
     return command
@@ -230,7 +237,7 @@ def _check_assignees(ctx: Context, text: str, assigned_count: int) -> str:
         name = truncate_text(unknown.removeprefix("@"), _MAX_QUOTED_LENGTH)
         raise CommandError(Text("No member is called “{name}”.", name=name))
     is_everyone = any(map(selectors.means_everyone, names))
-    argument = selectors.format_assignee_numbers(selectors.list_everyone(ctx)) if is_everyone else join_list(names)
+    argument = format_assignee_numbers(selectors.list_everyone(ctx)) if is_everyone else join_list(names)
     members = _make_command(ctx, {"who": argument}).who or AssignedMembers()
     permissions.require_can_assign_to(ctx, members, is_mediation=False, unsaved_count=assigned_count)
     return argument
@@ -246,6 +253,8 @@ def _check_value(ctx: Context, part: _Part, arguments: dict[str, str]) -> str:
     try:
         command = _make_command(ctx, arguments | {part.param: part.argument})
     except CommandError as error:
+        if NEXT_MEETING_PATTERN.fullmatch(part.argument):
+            raise
         raise unclear from error  # The error itself may be a question, which a preview cannot ask.
     if not part.words and isinstance(command.due, datetime) and command.due - ctx.now > _MAX_TIME_TO_IMPLIED_DATE:
         raise unclear
@@ -332,7 +341,7 @@ def _find_deadline(task: str) -> _Part | None:
     date = match["date"]
     is_set_off = match["word"].endswith(":") or match.end("date") < len(task)
     resembles_date = any(
-        word[0].isdecimal() or resembles_date_word(word) for word in date.removeprefix("the ").split()[:1]
+        word[0].isdecimal() or resembles_date_word(word) for word in re.sub("^(?:the|our) ", "", date).split()[:1]
     )
     return (
         _Part(task[match.end("task") :], "due", date)

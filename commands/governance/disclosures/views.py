@@ -75,7 +75,7 @@ def render_jurisdictions(rows: Sequence[Disclosure], *, shows_authors: bool) -> 
         )
         for row in rows[:MAX_JURISDICTIONS_IN_CHAT]
     )
-    yield Table(header[:width], tuple(row[:width] for row in cells), stacks_on_narrow_screens=True)
+    yield Table(header[:width], tuple(row[:width] for row in cells), stacks_on_narrow_screens=width > 2)
     if hidden := rows[MAX_JURISDICTIONS_IN_CHAT:]:
         yield Paragraph(format_overflow_count(len(hidden)))
 

@@ -16,7 +16,6 @@ from bot.blocks import (
     StatusLine,
     Table,
     Tone,
-    mark_warning,
     to_blocks,
 )
 from bot.contracts.interactions import Reply
@@ -194,7 +193,8 @@ def render_import_preview(
         if is_forming
         else Text("The people you invite will be able to vote in polls opened from now on.")
     )
-    return Reply((*blocks, Footnote(voting_note)) if invited else tuple(blocks))
+    can_all_vote = all(row.planned_membership.role is not Role.OBSERVER for row in invited)
+    return Reply((*blocks, Footnote(voting_note)) if invited and can_all_vote else tuple(blocks))
 
 
 def _describe_left_out(people: Sequence[ListedPerson]) -> Iterator[LazyText]:
@@ -271,7 +271,7 @@ def render_import_warnings(
     shown = lines if is_complete else lines[:MAX_CHAT_WARNINGS]
     return to_blocks(
         (
-            map(mark_warning, shown),
+            (StatusLine(None, line, Tone.WARNING) for line in shown),
             format_overflow_count(len(lines) - len(shown)) if len(shown) < len(lines) else None,
             Text("People on invalid lines will not be added.") if errors else None,
         )
