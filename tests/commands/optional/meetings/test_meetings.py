@@ -179,7 +179,7 @@ async def test_invalid_meeting_commands_are_explained(world: World) -> None:
     for number in range(25):
         await world.dispatch(ben.make_request(f'/agenda add M-1 "Topic {number}"'), expect="success")
     assert (
-        "The agenda has reached the limit of 25 items"
+        "An agenda has a limit of 25 items"
         in (await ben.send('/agenda add M-1 "One more"', expect="refusal")).text
     )
     assert "And 21 more." in (await ben.click("I will attend", on="M-1")).get_post()
