@@ -345,7 +345,7 @@ def _find_deadline(task: str) -> _Part | None:
     )
     return (
         _Part(task[match.end("task") :], "due", date)
-        if is_set_off or resembles_date or is_date_or_recurrence(date)
+        if is_set_off or resembles_date or is_date_or_recurrence(date) or NEXT_MEETING_PATTERN.fullmatch(date)
         else None
     )
 

@@ -178,10 +178,7 @@ async def test_invalid_meeting_commands_are_explained(world: World) -> None:
     )
     for number in range(25):
         await world.dispatch(ben.make_request(f'/agenda add M-1 "Topic {number}"'), expect="success")
-    assert (
-        "An agenda has a limit of 25 items"
-        in (await ben.send('/agenda add M-1 "One more"', expect="refusal")).text
-    )
+    assert "An agenda has a limit of 25 items" in (await ben.send('/agenda add M-1 "One more"', expect="refusal")).text
     assert "And 21 more." in (await ben.click("I will attend", on="M-1")).get_post()
     await ana.send("/meeting edit M-1 friday 15:00")
     assert not any("Now:" in post for post in (await world.advance_to(THURSDAY)).posts), "it moved"

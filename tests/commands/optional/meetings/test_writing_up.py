@@ -158,6 +158,7 @@ async def test_list_from_a_record_is_linked_to_it_and_to_its_meeting(world: Worl
 async def test_action_items_can_be_due_at_the_next_meeting(world: World, members: list[Actor]) -> None:
     ana = members[0]
     assert "No meeting is scheduled." in (await ana.send('/action "Call" due:"next meeting"', expect="refusal")).text
+    assert "No meeting is scheduled." in (await ana.send("/action import ben to pay by next meeting")).text
     await ana.send("/meet thursday 14:00")
     await ana.send("/action import ben to plan the next meeting | cleo to print confirmed:yes")
     assert "2 open action items have no date" in (await ana.send("/agenda")).text
