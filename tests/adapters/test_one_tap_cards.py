@@ -93,7 +93,7 @@ async def test_rows_keep_their_order_and_name_their_options(world: World, snapsh
 
 async def test_first_row_stays_apart_from_the_rule(world: World) -> None:
     ana, *_ = await create_group(world)
-    await ana.send(format_poll(5, "binding:no threshold:2/3"))
+    await ana.send(format_poll(5, "binding:no threshold:2/3 votes:open"))
     slack, discord = render_payloads(world.get_message("P-1"))
     assert slack[2]["text"]["text"].startswith("1 Topic\n")
     assert discord[2]["components"][0]["content"].startswith("1 Topic\n")
