@@ -3,7 +3,7 @@
 Everything that a user can do is a command, and every command takes the same five steps:
 
 1. `parse_request`: a line, a button click or a form submission becomes a command with arguments.
-2. `resolve_omitted_entity_id`: an omitted id is supplied.
+2. `resolve_entity_ids`: a title becomes an id, and an omitted id is supplied.
 3. `prompt_user`: a menu, a confirmation or a form asks for whatever is still open. The request ends there.
 4. `execute_command`: one transaction checks permissions, resolves the arguments and calls the handler.
 5. `build_reply`: after the commit or the rollback, the result becomes the reply.
@@ -27,7 +27,12 @@ from bot.blocks import Footnote, Paragraph
 from bot.contracts.interactions import Form, Reply, Request, RequestSource, Response, SystemActor, UserLocale
 from bot.domain.members import PersonProfile, resolve_locale
 from bot.engine import auto_join, prompts
-from bot.engine.entity_finder import find_lookup_for_omitted_id, infer_omitted_entity_id
+from bot.engine.entity_finder import (
+    find_lookup_for_omitted_id,
+    get_lookups_for_titles,
+    infer_omitted_entity_id,
+    replace_titles,
+)
 from bot.engine.execution import CommandExecutor, CommandStepRunner, execute_idempotently, get_lane, sync_membership
 from bot.engine.forms import can_ask_in_form
 from bot.engine.live_check import answer_live_check, find_live_check_key
@@ -149,7 +154,7 @@ class Engine(Generic[T]):
         try:
             if prompts.may_show_overview(prepared) and (overview := await self._show_overview(prepared)):
                 return overview
-            prepared = await self.resolve_omitted_entity_id(prepared)
+            prepared = await self.resolve_entity_ids(prepared)
             if prompt := await self.prompt_user(prepared):
                 return prompt
             result = await self.execute_command(prepared)
@@ -180,20 +185,24 @@ class Engine(Generic[T]):
                 prepared = await asyncio.to_thread(self.parser.parse, request)
         except UnknownNameError as error:
             raise await self._suggest_commands(request, error) from None
-        if request.needs_review and not prepared.signature.command.read_only:
-            prepared = replace(prepared, is_unambiguous=False)
         if path == SHOW_MORE_PATH and not prepared.signature.command.read_only:
             raise drafts.draft_expired_error(path)
         return replace(prepared, is_form_requested=True) if path == EDIT_DRAFT_PATH else prepared
 
-    async def resolve_omitted_entity_id(self, prepared: PreparedCommand[T]) -> PreparedCommand[T]:
-        """Step 2: supply an omitted id, or list the candidates for it.
+    async def resolve_entity_ids(self, prepared: PreparedCommand[T]) -> PreparedCommand[T]:
+        """Step 2: supply an id that was omitted or given as a title, or list the candidates for it.
 
         Raises:
             CommandError: No entity is possible.
         """
+        reading = prepared.title_reading or prepared
+        if lookups := get_lookups_for_titles(self.registry, reading):
+            titled = await self.store.read(
+                lambda tx: replace_titles(self._make_prompt_context(tx, reading), reading, lookups)
+            )
+            prepared = titled or prepared
         lookup = find_lookup_for_omitted_id(self.registry, prepared)
-        if lookup is None:
+        if lookup is None or prepared.entity_candidates:
             return prepared
         return await self.store.read(
             lambda tx: infer_omitted_entity_id(self._make_prompt_context(tx, prepared), prepared, lookup)
@@ -401,6 +410,11 @@ class Engine(Generic[T]):
                 return (
                     await self.prompt_user(replace(prepared, errors=error.field_errors, is_form_requested=True))
                     or reply
+                )
+            if lookup := prompts.find_lookup_for_unknown_id(self.registry, reply, prepared):
+                return await self.store.write(
+                    lambda tx: prompts.offer_entities(self._make_prompt_context(tx, prepared), reply, prepared, lookup),
+                    lane=get_lane(prepared),
                 )
             if prompts.is_correctable_input_error(reply, prepared):
                 if prompts.can_correct_in_form(reply, prepared):

@@ -1,8 +1,8 @@
-"""Step 2 of the engine: the user picks the entity for an omitted id, unless the command implies it."""
+"""Step 2 of the engine: a title becomes an id, and the user picks an omitted one unless the command implies it."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -13,14 +13,73 @@ from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.feature import EntityLookup, accept_all_entities, passes_guard
 from bot.framework.params import EntityParam
-from bot.framework.permissions import membership_required_error
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.framework.permissions import membership_required_error, require_permission
 from bot.framework.registry import Registry
 from bot.framework.signature import Param
+from bot.framework.visibility import is_entity_visible
 from bot.i18n import Code, Text
 from bot.parse.parser import PreparedCommand
+from bot.parse.tokenizer import SHORT_ID_PATTERN
 from bot.parse.values import convert_arguments
 from bot.ports.store import T
 from bot.rendering.phrases import join_lines
+
+
+def get_lookups_for_titles(registry: Registry[T], prepared: PreparedCommand[T]) -> dict[str, EntityLookup[T]]:
+    """Return the lookups for the typed arguments that should be short ids but are not, by parameter name."""
+    if not (prepared.request.source in (RequestSource.SLASH, RequestSource.LINE) or prepared.request.draft_key):
+        return {}
+    return {
+        param.name: lookup
+        for param in prepared.signature.params
+        if isinstance(param.type, EntityParam)
+        and not param.type.bare
+        and (lookup := registry.entities[param.type.kind]).short_id_prefix
+        and (text := prepared.raw_arguments.get(param.name))
+        and not (text.startswith(ENTITY_KEY_PREFIX) or SHORT_ID_PATTERN.fullmatch(text))
+        and not (text.isdecimal() and f'"{text}"' not in prepared.request.line)
+    }
+
+
+def replace_titles(
+    ctx: CommandContext[T], prepared: PreparedCommand[T], lookups: Mapping[str, EntityLookup[T]]
+) -> PreparedCommand[T] | None:
+    """Replace titles with short ids. If several entities share a title, they become the candidates.
+
+    Returns:
+        The command, or None if no title matches anything that the caller may see.
+    """
+    try:
+        require_permission(ctx, prepared.signature, prepared.raw_arguments)
+    except CommandError:  # A later step refuses, and must do so in the same way whether or not the title exists.
+        return None
+    matches = {name: _list_by_title(ctx, lookup, prepared.raw_arguments[name]) for name, lookup in lookups.items()}
+    if not any(matches.values()):
+        return None
+    ids = {name: found[0].value for name, found in matches.items() if len(found) == 1}
+    ambiguous = [name for name, found in matches.items() if len(found) > 1]
+    arguments = {**prepared.raw_arguments, **ids}
+    errors = tuple(error for error in prepared.errors if not matches.get(error.field))  # A title can be long.
+    return replace(
+        prepared,
+        raw_arguments=arguments,
+        converted_values={**prepared.converted_values, **convert_arguments(prepared.signature, ids)[0]},
+        errors=errors,
+        missing_param_names=(*ambiguous, *prepared.missing_param_names),
+        entity_candidates=matches[ambiguous[0]] if ambiguous and not errors else (),
+    )
+
+
+def _list_by_title(ctx: CommandContext[T], lookup: EntityLookup[T], title: str) -> Sequence[Suggestion]:
+    """List the visible entities with a title, ignoring case. If some of them are open, list only those."""
+
+    def has_title(entity: object) -> bool:
+        own_title = ctx.localize_optional(lookup.get_title(ctx, entity)) or ""
+        return own_title.casefold().split() == title.casefold().split() and is_entity_visible(ctx, lookup.kind, entity)
+
+    open_matches = lookup.suggest(ctx, title, lambda entity: lookup.is_open(entity) and has_title(entity))
+    return open_matches or lookup.suggest(ctx, title, has_title)
 
 
 def find_lookup_for_omitted_id(registry: Registry[T], prepared: PreparedCommand[T]) -> EntityLookup[T] | None:

@@ -10,15 +10,17 @@ from dataclasses import replace
 from datetime import UTC
 
 from bot.addresses import AccountRef
-from bot.blocks import Button, ButtonRow, Paragraph
+from bot.blocks import Block, Button, ButtonRow, Paragraph, to_blocks
 from bot.contracts.arguments import format_command_line
 from bot.contracts.interactions import FieldType, Form, Reply, RequestSource, Response, fields_to_arguments
 from bot.engine.execution import make_command
 from bot.engine.forms import generate_form, make_group_choice_form
+from bot.engine.suggestions import list_allowed_suggestions
 from bot.errors import CommandError, ErrorCode
 from bot.framework import drafts
 from bot.framework.buttons import (
     CONTINUE_DRAFT_PATH,
+    EDIT_DRAFT_PATH,
     ButtonValues,
     make_details_button,
     make_edit_draft_button,
@@ -29,10 +31,12 @@ from bot.framework.calls import button_for
 from bot.framework.commands import Menu
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import make_remedy_buttons, no_group_error, render_command_error, unknown_command_error
+from bot.framework.feature import EntityLookup
 from bot.framework.modules import ModuleOffError, get_unlisted_paths
 from bot.framework.params import EntityParam
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.permissions import drop_refused_buttons, list_menu_buttons, make_button_filter, require_permission
+from bot.framework.registry import Registry
 from bot.framework.signature import (
     GROUP_PARAM,
     NEEDS_REVIEW_FLAG,
@@ -41,7 +45,7 @@ from bot.framework.signature import (
     UNBOUND_WORDS_ARGUMENT,
     CommandSignature,
 )
-from bot.i18n import Code, Text, TextArg, join_and, verbatim_text
+from bot.i18n import Bold, Code, Text, TextArg, join_and, verbatim_text
 from bot.parse.command_finder import UnknownNameError
 from bot.parse.parser import PreparedCommand
 from bot.parse.resolver import validate_arguments
@@ -49,6 +53,8 @@ from bot.parse.usage import MAX_SUGGESTION_LABEL_LENGTH, add_unbound_words_to_te
 from bot.ports.store import T
 from bot.rendering.phrases import join_sentences
 from bot.rendering.truncation import truncate_text
+
+_MAX_OFFERED_ENTITIES = 5
 
 
 def may_show_overview(prepared: PreparedCommand[T]) -> bool:
@@ -265,6 +271,53 @@ def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCo
         buttons.append(make_edit_draft_button(Text("Edit"), drafts.save_draft(ctx, signature, arguments)))
     usage = render_usage(signature) if prepared.request.line and prepared.errors else None
     return reply.followed_by(usage, ButtonRow(buttons))
+
+
+def find_lookup_for_unknown_id(
+    registry: Registry[T], reply: Reply, prepared: PreparedCommand[T]
+) -> EntityLookup[T] | None:
+    """Return the lookup for a typed id or title that matches nothing, if that is a command's only error."""
+    is_typed = prepared.request.source in (RequestSource.LINE, RequestSource.SLASH) and not prepared.batched_commands
+    if not (is_typed and reply.error_code is ErrorCode.NOT_FOUND and len(reply.field_errors) == 1):
+        return None
+    param = prepared.signature.params_by_name.get(reply.field_errors[0].field)
+    if param is None or not isinstance(param.type, EntityParam) or param.type.multiple:
+        return None
+    lookup = registry.entities[param.type.kind]
+    return lookup if lookup.short_id_prefix or lookup.make_list_button else None
+
+
+def offer_entities(
+    ctx: CommandContext[T], reply: Reply, prepared: PreparedCommand[T], lookup: EntityLookup[T]
+) -> Reply:
+    """Add autocomplete's first entities to a "not found" error, each with a button that runs the command on it."""
+    command = prepared.signature.command
+    error = reply.field_errors[0]
+    param = prepared.signature.params_by_name[error.field]
+    suggestions = list_allowed_suggestions(ctx, prepared.signature, param, "")[:_MAX_OFFERED_ENTITIES]
+    entities = {suggestion.value: lookup.get(ctx, suggestion.value, is_key=False) for suggestion in suggestions}
+    titles = {
+        short_id: lookup.get_title(ctx, entity) for short_id, entity in entities.items() if lookup.is_open(entity)
+    }
+    lines = {
+        suggestion.value: suggestion.label for suggestion in suggestions if suggestion.value in titles or not titles
+    }
+    if len(set(map(ctx.localize_optional, titles.values()))) == len(lines):  # Otherwise only labels tell them apart.
+        lines = {short_id: Text("{title} {id}", title=Bold(title), id=short_id) for short_id, title in titles.items()}
+
+    label = command.title or (Text("View") if command.read_only else Text("Select"))
+    if command.confirm.question:  # As after any other click, the user sees the warning.
+        prepared = replace(prepared, is_unambiguous=False)
+        label = command.form.submit_label or label
+    draft = _save_draft(ctx, prepared)
+    lead = Text("These are open:") if titles else lookup.which_entity_question
+    blocks: list[Block] = [Paragraph(join_sentences(error.text, lead if lines else None))]
+    for short_id, line in lines.items():
+        button = Button(label, CONTINUE_DRAFT_PATH, (*draft, (param.name, short_id)), screen_reader_context=line)
+        blocks += Paragraph(line), ButtonRow([button], is_beside_text=True)
+    list_button = lookup.make_list_button(ctx.group.id) if lookup.make_list_button else None
+    edit = None if param is prepared.signature.entity_param else Button(Text("Edit"), EDIT_DRAFT_PATH, draft)
+    return replace(reply, blocks=to_blocks([blocks, ButtonRow([list_button, edit])]))
 
 
 def offer_corrected_line(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Button | None:

@@ -12,6 +12,7 @@ from bot.errors import CommandError, ErrorCode, FieldError
 from bot.framework import payloads
 from bot.framework.buttons import COMMAND_MENU_PARAM, COMMAND_MENU_PATH
 from bot.framework.commands import ConfirmWhen, GroupScope, NewMenuItem
+from bot.framework.drafts import has_secret_params
 from bot.framework.error_replies import unknown_command_error
 from bot.framework.feature import Handler
 from bot.framework.params import CLEARED
@@ -30,7 +31,7 @@ from bot.framework.signature import (
 )
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.parse.binder import bind_tokens
+from bot.parse.binder import ArgumentBinding, bind_titles, bind_tokens
 from bot.parse.command_finder import ROOT_COMMAND, CommandFinder, CommandMatch
 from bot.parse.languages import InputLanguageCache
 from bot.parse.tokenizer import (
@@ -77,6 +78,8 @@ class PreparedCommand(Generic[T]):
     """The name of the entity that the engine supplied, if it has to be added to the reply."""
     batched_commands: Sequence[PreparedCommand[T]] = ()
     """The same command for further ids: `action done A-1 A-2`."""
+    title_reading: PreparedCommand[T] | None = None
+    """What the line means instead if its first quoted text is an entity's title: `vote "Lunch?" yes`."""
 
     @property
     def needs_form(self) -> bool:
@@ -176,8 +179,13 @@ class CommandParser(Generic[T]):
 
     def _parse_line(self, request: Request) -> PreparedCommand[T]:
         match = self.find_command(request.line)
-        signature = match.signature
         binding = bind_tokens(match.signature, match.argument_tokens)
+        prepared = self._prepare_line(request, match, binding)
+        titled = bind_titles(match.signature, match.argument_tokens, binding)
+        return _choose_reading(prepared, self._prepare_line(request, match, titled)) if titled else prepared
+
+    def _prepare_line(self, request: Request, match: CommandMatch, binding: ArgumentBinding) -> PreparedCommand[T]:
+        signature = match.signature
         prepared = prepare_command(request, self._handlers[signature.path], binding.arguments)
         if binding.unbound_tokens:
             errors = (make_unbound_tokens_error(signature, binding), *prepared.errors)
@@ -190,12 +198,31 @@ class CommandParser(Generic[T]):
         ):
             # A verb has one meaning: `action` may list the action items, but `action add` never does.
             prepared = replace(prepared, is_form_requested=True)
-        return prepared if binding.is_unambiguous and match.is_certain else replace(prepared, is_unambiguous=False)
+        needs_review = request.needs_review and not signature.command.read_only
+        is_exact = binding.is_unambiguous and match.is_certain and not needs_review
+        return prepared if is_exact else replace(prepared, is_unambiguous=False)
 
     def _parse_arguments(self, request: Request) -> PreparedCommand[T]:
         if request.path not in self._handlers:
             raise unknown_command_error(request.path)
         return prepare_command(request, self._handlers[request.path], request.arguments)
+
+
+def _choose_reading(plain: PreparedCommand[T], titled: PreparedCommand[T]) -> PreparedCommand[T]:
+    """Decide whether a quoted text is a title. If the command has another use for it, the database decides later."""
+    # Drafts store a title, so a text that may be a secret vote is never assumed to be one.
+    if plain.unbound_words and not (titled.unbound_words or has_secret_params(plain.signature)):
+        return titled
+    if plain.handler.is_implied_target:
+        # `agenda add "Budget"` is complete, even if a meeting has that title.
+        takes_required_text = set(titled.missing_param_names) - set(plain.missing_param_names)
+        return plain if takes_required_text else replace(plain, title_reading=titled)
+    has_other_use = not plain.is_unambiguous or any(
+        param.required or param.is_recognizable_by_syntax
+        for param in plain.signature.params
+        if plain.raw_arguments.get(param.name) not in (None, titled.raw_arguments.get(param.name))
+    )
+    return replace(plain, title_reading=titled) if has_other_use else titled
 
 
 def prepare_command(request: Request, handler: Handler[T], raw_arguments: Mapping[str, str]) -> PreparedCommand[T]:

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from bot.framework import hooks
+from bot.framework.calls import button_for
 from bot.framework.events import (
     GroupHolidayChanged,
     GroupTimezoneChanged,
@@ -15,6 +18,7 @@ from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.rotation import jobs, listeners, notifications, resources, summaries
 from commands.rotation.audit_kinds import AUDIT_KINDS
+from commands.rotation.commands import ShowRotation
 from commands.rotation.handlers import create, edit, end, show, turns
 from commands.rotation.selectors import entities
 from commands.rotation.services import platform_role
@@ -38,6 +42,8 @@ feature = Feature[UnitOfWork](
             entities.get_rotation,
             entities.suggest_rotations,
             short_id_prefix="R",
+            is_open=lambda rotation: not rotation.has_ended,
+            make_list_button=partial(button_for, Text("All rotations"), ShowRotation),
             get_title=lambda ctx, rotation: rotation.role,
             which_entity_question=Text("Which rotation do you mean?"),
         ),
@@ -54,6 +60,7 @@ feature = Feature[UnitOfWork](
             "rotation or turn",
             entities.get_rotation_or_turn,
             entities.suggest_rotations,
+            make_list_button=partial(button_for, Text("All rotations"), ShowRotation),
             get_start_time=entities.get_public_visibility_cutoff_time,
         ),
     ),

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
+from bot.framework.calls import button_for
 from bot.framework.events import ActionItemChanged, PollEnded
 from bot.framework.feature import EntityLookup, Feature, handle_job, listen_for
 from bot.framework.modules import Module
@@ -12,6 +15,7 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
 from commands.action_items.domain import ActionItemAssigning, ActionItemEnding, ActionItemReopening
 from commands.governance.decisions import commands, jobs, listeners, notifications, permissions, resources, summaries
+from commands.governance.decisions.commands import ListDecisions
 from commands.governance.decisions.handlers import appeals, follow_up, outcomes
 from commands.governance.decisions.selectors import designations, entities
 from commands.governance.decisions.services import implementing
@@ -60,6 +64,7 @@ feature = Feature[UnitOfWork](
             entities.get_decision,
             entities.suggest_decisions,
             short_id_prefix="D",
+            make_list_button=partial(button_for, Text("All decisions"), ListDecisions),
             get_title=lambda ctx, decision: decision.poll.question,
             related_details={"poll": outcomes.render_decision_details_for_poll},
             get_start_time=lambda decision: decision.poll.began_at,

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
+from bot.framework.calls import button_for
 from bot.framework.events import GroupClosing, MemberLeft, ParticipantErasing
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
 from bot.framework.modules import Module
@@ -20,6 +23,7 @@ from commands.optional.liaisons import (
     selectors,
     summaries,
 )
+from commands.optional.liaisons.commands import ListLiaisonRequests
 from commands.optional.liaisons.services import transitions
 from commands.optional.subgroups.commands import ApplyToParentGroup
 from storage.members import people
@@ -49,6 +53,8 @@ feature = Feature[UnitOfWork](
             selectors.get_request,
             selectors.suggest_requests,
             short_id_prefix="Q",
+            is_open=lambda side: side.is_open,
+            make_list_button=partial(button_for, Text("All requests"), ListLiaisonRequests),
             get_title=lambda ctx, side: selectors.make_liaison_view_for_caller(ctx, side).request_text,
             which_entity_question=Text("Which liaison request do you mean?"),
             get_start_time=selectors.get_time_for_public_visibility_check,

@@ -56,6 +56,8 @@ def get_request(ctx: Context, text: str, *, is_key: bool) -> LiaisonSide:
                 "That liaison request was not found in this group. To view all requests, use {list}",
                 list=Code("/liaison list"),
             )
+            if is_key
+            else Text("No liaison request matches “{input}”.", input=text)
         )
     return side
 

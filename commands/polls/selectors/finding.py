@@ -45,7 +45,7 @@ def get_poll(ctx: Context, raw: str, *, is_key: bool) -> Poll:
     elif match := re.fullmatch(_SHORT_ID_PATTERN, raw.strip()):
         poll = voters.find_poll_by_number(ctx.tx, ctx.group.id, int(match[1]), match[2][1:], ctx.person.id)
     if poll is None:
-        text = Text("No poll matching “{input}” was found in this group.", input=raw)
+        text = Text("No poll matches “{input}”.", input=raw)
         show = button_for(Text("View polls"), ListPolls)
         raise not_found_error(Text("That poll does not belong to this group.") if is_key else text, show)
     return poll

@@ -12,6 +12,7 @@ from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.reminders import permissions
 from storage import reminders
+from storage.db.base import EPOCH
 from storage.db.normalize import filter_matches
 from storage.groups import groups
 from storage.reminders import Reminder
@@ -34,6 +35,8 @@ def get_reminder(ctx: Context, text: str, *, is_key: bool) -> Reminder:
         return reminder
     raise not_found_error(
         Text("That reminder was not found. To view your reminders, use {list}", list=Code("/reminder list"))
+        if is_key
+        else Text("No reminder matches “{input}”.", input=text)
     )
 
 
@@ -47,13 +50,15 @@ def _is_visible(ctx: Context, reminder: Reminder) -> bool:
 
 
 def suggest_reminders(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
-    """Suggest the upcoming reminders that the caller can see and whose id or text matches the input."""
+    """Suggest the visible reminders that match the input: upcoming ones, and, given a text, those not yet done."""
     if ctx.membership_or_none is None:
         return ()
     upcoming = reminders.list_upcoming(
         ctx.tx, ctx.group.id, ctx.membership.participant_number, MAX_SUGGESTION_CANDIDATES
     )
-    matches = filter_matches(upcoming, text, is_suitable, lambda reminder: f"{reminder.short_id} {reminder.text}")
+    due = reminders.list_due(ctx.tx, ctx.group.id, ctx.membership.participant_number, EPOCH) if text else ()
+    by_id = {reminder.id: reminder for reminder in (*upcoming, *due)}
+    matches = filter_matches(by_id.values(), text, is_suitable, lambda reminder: f"{reminder.short_id} {reminder.text}")
     return [
         Suggestion(reminder.short_id, Text("{id} {text}", id=reminder.short_id, text=reminder.text))
         for reminder in matches

@@ -37,8 +37,8 @@ async def test_invalid_rotation_commands_are_rejected(world: World) -> None:
             ErrorCode.MALFORMED,
             "could be mistaken for an ID, such as R-1",
         ),
-        ("/rotation show R-9 section:order", ErrorCode.NOT_FOUND, "rotation was not found"),
-        ("/rotation show T-99 section:order", ErrorCode.NOT_FOUND, "turn was not found"),
+        ("/rotation show R-9 section:order", ErrorCode.NOT_FOUND, "No rotation matches"),
+        ("/rotation show T-99 section:order", ErrorCode.NOT_FOUND, "No turn matches"),
     ]:
         response = await people["zed"].send(line, expect="refusal")
         assert response.error_code is code, response.text

@@ -59,7 +59,11 @@ def get_decision(ctx: Context, raw: str, *, is_key: bool) -> Decision:
     else:
         decision = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_short_id_with_item(raw, "d"))
     if decision is None or not (is_job or decision.group_id == ctx.group.id):
-        raise not_found_error(Text("That decision was not found in this group."))
+        raise not_found_error(
+            Text("That decision was not found in this group.")
+            if is_key
+            else Text("No decision matches “{input}”.", input=raw)
+        )
     if is_job:
         people.lock_group_and_refresh(ctx.tx, decision.group_id, decision, decision.poll)
     return decision

@@ -44,7 +44,11 @@ def get_objection(ctx: Context, raw: str, *, is_key: bool) -> Objection:
     else:
         objection = objections.find_by_number(tx, group_id, parse_short_id_number(raw, "o"))
     if objection is None:
-        raise not_found_error(Text("That objection was not found in this group."))
+        raise not_found_error(
+            Text("That objection was not found in this group.")
+            if is_key
+            else Text("No objection matches “{input}”.", input=raw)
+        )
     return objection
 
 
@@ -90,7 +94,9 @@ def suggest_objections(ctx: Context, raw: str, accepts: SuggestionFilter) -> Seq
         return ()
     newest = objections.list_newest(ctx.tx, ctx.group.id, 4 * MAX_MENU_OPTIONS)
     newest = [objection for objection in newest if not objection.is_removed]
-    matches = filter_matches(newest, raw, accepts, lambda objection: f"{objection.short_id} {objection.text}")
+    matches = filter_matches(
+        newest, raw, accepts, lambda objection: f"{objection.short_id} {objection.text} {objection.poll.question}"
+    )
     matches.sort(key=lambda objection: objection.state not in UNRESOLVED_STATUSES)
     return [
         Suggestion(objection.short_id, cards.format_objection_label(objection))
