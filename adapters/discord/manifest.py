@@ -286,11 +286,14 @@ def get_max_text_length(param: Param) -> int:
 
 
 def _plan_context_menus(signatures: Iterable[CommandSignature]) -> list[ContextMenuSpec]:
-    menus = []
-    for signature in signatures:
-        if (shortcut := signature.command.find_entry_point(Shortcut)) and shortcut.message_param:
-            name = _localize_text(shortcut.name, limits.MAX_COMMAND_NAME_LENGTH)
-            menus.append(ContextMenuSpec(name, signature, shortcut.message_param))
+    menus = [
+        ContextMenuSpec(
+            _localize_text(shortcut.name, limits.MAX_COMMAND_NAME_LENGTH), signature, shortcut.message_param
+        )
+        for signature in signatures
+        for shortcut in signature.command.list_entry_points(Shortcut)
+        if shortcut.message_param
+    ]
     # Plugins can add more than fit, and Discord would then reject every command.
     if names := ", ".join(menu.name.default for menu in menus[limits.MAX_CONTEXT_MENUS :]):
         log.warning("no room on Discord for %s", names, extra={"action": "discord_commands_omitted"})

@@ -96,7 +96,7 @@ def render_slack_manifest(
                 "messages_tab_read_only_enabled": False,
             },
             "bot_user": {"display_name": "Convenor", "always_online": True},
-            "shortcuts": [_render_shortcut(path, shortcut) for path, shortcut in collect_shortcuts(signatures).items()],
+            "shortcuts": [_render_shortcut(*entry) for entry in collect_shortcuts(signatures).items()],
             "slash_commands": [
                 {
                     "command": f"/{ROOT_COMMAND}",
@@ -123,19 +123,22 @@ def render_slack_manifest(
 
 
 def collect_shortcuts(signatures: Mapping[str, CommandSignature]) -> dict[str, Shortcut]:
-    """Return the shortcuts that commands declare, by command path, up to Slack's limit of ten."""
-    by_path = {
-        signature.command.path: shortcut
+    """Return the shortcuts that commands declare, by callback id, up to Slack's limit of ten.
+
+    The id is the command's path. Slack needs unique ids, so a command's further shortcuts add a number: `poll open:1`.
+    """
+    by_id = {
+        f"{signature.path}:{index}" if index else signature.path: shortcut
         for signature in signatures.values()
-        if (shortcut := signature.command.find_entry_point(Shortcut))
+        for index, shortcut in enumerate(signature.command.list_entry_points(Shortcut))
     }
-    return dict(list(by_path.items())[:_MAX_SHORTCUTS])
+    return dict(list(by_id.items())[:_MAX_SHORTCUTS])
 
 
-def _render_shortcut(path: str, shortcut: Shortcut) -> dict[str, str]:
+def _render_shortcut(callback_id: str, shortcut: Shortcut) -> dict[str, str]:
     return {
         "name": truncate_text(shortcut.name.source, _MAX_SHORTCUT_NAME_LENGTH),
         "type": "message" if shortcut.message_param else "global",
-        "callback_id": path,
+        "callback_id": callback_id,
         "description": truncate_text(shortcut.description.source, _MAX_SHORTCUT_DESCRIPTION_LENGTH),
     }

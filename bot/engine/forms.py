@@ -278,7 +278,7 @@ class _FormBuilder(Generic[T]):
         match param_type:
             case TextParam() if self.ctx.request.source is RequestSource.SHORTCUT and not self.is_page:
                 # A chat message only suggests the line, and its permalink leads to the rest.
-                excerpt = truncate_text(field.value, param_type.max_length)
+                excerpt = truncate_text(" ".join(field.value.split()), param_type.max_length)
                 return replace(field, value=excerpt, max_length=param_type.max_length)
             case TextParam() | CustomParam():
                 return replace(field, max_length=param_type.max_length)

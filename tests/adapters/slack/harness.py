@@ -23,19 +23,15 @@ from adapters.slack.user_groups import UserGroupResolver
 from adapters.slack.workspaces import WorkspaceRegistry
 from bot.app.bootstrap import App, build_app
 from bot.app.http import create_http_app
-from bot.framework.commands import Shortcut
-from bot.i18n import Text
 from bot.system import SystemClock, VirtualClock
 from tests.adapters.slack.fake_server import BOT_TOKEN, TIMEOUT_SECONDS, FakeMessage, FakeSlack
 from tests.adapters.slack.users import CHANNEL, SIGNING_SECRET, SlackUser, encode_body, make_signature_headers
 from tests.support.harness import START
 
-SHORTCUT = Shortcut(name=Text("Ask about it"), description=Text("Ask"), message_param="question")
-
 
 @dataclass(slots=True)
 class SlackRig:
-    """The in-process Slack adapter, with an additional message shortcut.
+    """The in-process Slack adapter.
 
     Its acknowledgement timeout is much longer than Slack's. Tests of slow requests set their own.
     """
@@ -108,7 +104,7 @@ async def attach_rig(slack: FakeSlack, workspaces: WorkspaceRegistry, app: App) 
         workspaces,
         dispatcher,
         responder,
-        collect_shortcuts(app.engine.signatures) | {"poll open": SHORTCUT},
+        collect_shortcuts(app.engine.signatures),
         None,
         SlackMemberEvents(app.engine, directory, workspaces),
     )

@@ -19,7 +19,7 @@ async def test_message_shortcut_prefills_the_message_text(slack: FakeSlack, rig:
     ana = add_slack_user(slack, rig.deliver, "ana")
     await ana.run_command('group create "Tea"')
     message = FakeMessage("C0TEA", "1.5", "Shall <@U0ANA> *buy* &lt;green&gt; tea <https://example.org/t|here>?", [])
-    view = await ana.use_shortcut("poll open", message)
+    view = await ana.use_shortcut("poll open:1", message)
     (question,) = [block for block in view["blocks"] if block.get("block_id") == "question"]
     expected = "Shall @Ana *buy* <green> tea here (https://example.org/t)?"
     assert question["element"]["initial_value"] == expected
@@ -28,15 +28,17 @@ async def test_message_shortcut_prefills_the_message_text(slack: FakeSlack, rig:
 
 
 async def test_message_shortcut_truncates_long_text(slack: FakeSlack, rig: SlackRig) -> None:
-    """An overlong value could not be submitted. The permalink leads to the full text."""
+    """An overlong value could not be submitted. The background gets the rest."""
     ana = add_slack_user(slack, rig.deliver, "ana")
     await ana.run_command('group create "Tea"')
     await ana.run_command("member join government")
     for word_count in (100, 2000):
-        view = await ana.use_shortcut("poll open", FakeMessage("C0TEA", "1.5", "Lemon? " * word_count, []))
+        view = await ana.use_shortcut("poll open:1", FakeMessage("C0TEA", "1.5", "Lemon? " * word_count, []))
         (question,) = [block["element"] for block in view["blocks"] if block.get("block_id") == "question"]
         assert question["initial_value"].endswith("…")
         assert len(question["initial_value"]) <= question["max_length"] == 300
+        (text,) = [block["element"] for block in view["blocks"] if block.get("block_id") == "text"]
+        assert text["initial_value"].count("Lemon?") >= 100
         await ana.submit_modal(view, {"question": f"Lemon? {word_count}"})
 
 
@@ -119,7 +121,7 @@ async def test_mutated_payloads_cause_no_errors(
             "interactive",
             {name: home_click[name] for name in home_click if name not in ("message", "channel")},
         ),
-        ("interactive", ana.make_shortcut_payload("poll open", message)),
+        ("interactive", ana.make_shortcut_payload("poll open:1", message)),
         (
             "events_api",
             ana.make_event_payload(type="app_mention", text="<@U0CONVENOR> inbox", channel="C0TEA", thread_ts="1.0"),

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import get_buttons
 
@@ -46,6 +48,16 @@ async def test_context_menu_creates_action_item_with_message_link(simulation: Si
     shown = await ana.run_command("action show", action="A-1")
     assert "Somebody should draft the summary" in shown.text
     assert "discord.com/channels" in shown.text
+
+
+@pytest.mark.parametrize("message", ["Publish the draft?", "Publish the draft?\n" * 50], ids=["short", "long"])
+async def test_context_menu_fills_the_poll_form(simulation: Simulation, ana: Member, message: str) -> None:
+    form = await ana.run_context_menu("Put this to a vote", message)
+    print(form.data)
+    assert "Publish the draft?" not in (await ana.run_command("poll list")).text
+    preview = await ana.submit_modal(form)
+    print(preview.text, get_buttons(preview.data).keys())
+    assert "Publish the draft?" in preview.text
 
 
 async def test_data_export_is_sent_as_attachment(simulation: Simulation, ana: Member) -> None:
