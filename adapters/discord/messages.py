@@ -58,6 +58,7 @@ async def parse_message(engine: Engine[Any], message: discord.Message, bot_id: i
         source=RequestSource.LINE,
         line=addressed.line,
         needs_review=addressed.needs_review,
+        is_line_public=not channel.is_private,
         platform_info=PlatformInfo(name=sanitize_text(message.author.display_name), can_create_group=False),
     )
 

@@ -137,7 +137,8 @@ class InteractionDispatcher:
         if interaction.thread_ts:
             parent = replace(interaction, message_ts=interaction.thread_ts)
             info = replace(info, permalink=await self._responder.fetch_permalink(parent))
-        request = replace(request, platform_info=info, needs_review=needs_review)
+        is_public = source is RequestSource.LINE and not interaction.channel_id.startswith("D")
+        request = replace(request, platform_info=info, needs_review=needs_review, is_line_public=is_public)
         return await self._execute(
             interaction, await self._add_user_groups(interaction, request, groups.user_group_ids_by_handle)
         )

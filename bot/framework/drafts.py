@@ -33,6 +33,7 @@ from bot.i18n import Text
 from bot.ports.store import Draft, RequestOperations, Store, T
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 
+_PUBLIC_LINE_FIELD: Final = f"{ENTITY_KEY_PREFIX}public"
 _PERMALINK_FIELD: Final = f"{ENTITY_KEY_PREFIX}link"
 """The draft value with the link to the message that the command is about. Forms do not send it back."""
 
@@ -92,6 +93,8 @@ def make_draft_values(request: Request, signature: CommandSignature, arguments: 
         values = {name: value for name, value in arguments.items() if name not in list_secret_param_names(signature)}
     kinds = ((param.name, param.type) for param in signature.params if param.name in values)
     values |= {name: kind.redact(values[name]) for name, kind in kinds if isinstance(kind, LongTextParam)}
+    if request.is_line_public and arguments.keys() & list_secret_param_names(signature):
+        values[_PUBLIC_LINE_FIELD] = "yes"
     if request.platform_info.permalink:
         values[_PERMALINK_FIELD] = request.platform_info.permalink
     if mentions := _serialize_mentions(request.platform_info, values):
@@ -178,7 +181,8 @@ def merge_draft_into_request(request: Request, draft: Draft) -> Request:
     arguments = {**draft.arguments, **fields_to_arguments(request.arguments)}
     link = arguments.pop(_PERMALINK_FIELD, request.platform_info.permalink)
     info = replace(_restore_mentions(request.platform_info, arguments.pop(_MENTIONS_FIELD, "")), permalink=link)
-    return replace(request, path=draft.path, arguments=arguments, platform_info=info)
+    is_public = bool(arguments.pop(_PUBLIC_LINE_FIELD, ""))
+    return replace(request, path=draft.path, arguments=arguments, platform_info=info, is_line_public=is_public)
 
 
 def make_request_from_draft(request: Request, draft: Draft, key: str) -> Request:

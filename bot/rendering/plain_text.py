@@ -42,7 +42,7 @@ from bot.contracts.interactions import (
 from bot.errors import FieldError
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Plural, Text, TextArg, TextList, join_and
-from bot.rendering.formatter import Markup, PlainMarkup, format_text, translate_parameter_names
+from bot.rendering.formatter import Markup, PlainMarkup, format_text, sanitize_text, translate_parameter_names
 from bot.rendering.text_width import (
     COLUMN_GAP,
     CONTENT_WIDTH,
@@ -194,7 +194,9 @@ def render_plain_form(form: Form, locale: UserLocale, *, markup: Markup = _PLAIN
         _render_fields(Text("Optional fields:"), [field for field in shown if field not in required], formatter),
         formatter.format(Text("Enter this command, replacing the dots with your own text:"))
         + "\n"
-        + translate_parameter_names(_format_command_line(form), locale.language),
+        + markup.render_user_text(
+            sanitize_text(translate_parameter_names(_format_command_line(form), locale.language))
+        ),
     ]
     return "\n\n".join(part for part in parts if part).replace(NO_BREAK_SPACE_PLACEHOLDER, " ")
 

@@ -59,6 +59,15 @@ async def test_mention_is_answered_anywhere_in_a_sentence(ana: SlackUser) -> Non
     assert "You voted" in (await say(ana, "@Convenor vote P-1 yes, thanks!")).block_text
 
 
+async def test_secret_vote_in_a_mention_gets_a_warning(ana: SlackUser) -> None:
+    warning = "Everyone in this channel can read your message."
+    await ana.run_command('poll "Tea?" votes:never')
+    assert warning not in (await ana.run_command("vote P-1 yes")).block_text
+    assert warning in (await say(ana, "@Convenor vote P-1 no")).block_text
+    offer = await say(ana, "@Convenor vote P-9 yes")
+    assert warning in (await ana.click_button("Vote", offer)).block_text
+
+
 async def test_talk_about_a_command_changes_nothing_unseen(ana: SlackUser) -> None:
     await ana.run_command('action add "Book a room" due:friday')
     question = await say(ana, "When you have finished, type @Convenor action done A-1")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import html
 from dataclasses import replace
 from datetime import UTC, datetime
 
@@ -14,6 +15,7 @@ from bot.contracts.interactions import FieldType, Form, FormField, Reply, Sugges
 from bot.errors import ErrorCode, FieldError
 from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.parse.tokenizer import tokenize_line
+from bot.rendering.formatter import PlainMarkup
 from bot.rendering.plain_text import (
     list_numbered_buttons,
     render_plain_form,
@@ -223,3 +225,12 @@ def test_form_command_line_round_trips() -> None:
         "secret": "yes",
         "binding": "no",
     }
+
+
+def test_form_escapes_the_values_in_its_command_line() -> None:
+    class HtmlMarkup(PlainMarkup):
+        def render_user_text(self, text: str) -> str:
+            return html.escape(text)
+
+    form = replace(FORM, fields=(FormField("question", Text("Question"), value="<b>"),))
+    assert "&lt;b&gt;" in render_plain_form(form, ENGLISH, markup=HtmlMarkup())
