@@ -25,8 +25,8 @@ from commands.governance.decisions.domain.progress import (
     ImplementationStatus,
 )
 from commands.governance.decisions.selectors.designations import (
+    get_allowed_outcomes,
     list_consensus_designations,
-    list_designations_consistent_with_votes,
     list_pending_items,
 )
 from commands.governance.decisions.selectors.implementation import load_implementation_history
@@ -60,8 +60,8 @@ def customize_determination_form(ctx: Context, poll: Poll, arguments: Mapping[st
 
 def _make_multipart_determination_form(ctx: Context, parent: Poll, form: Form) -> Form:
     """Give the determination form a field per designation: up to four in a chat, and all on the web."""
-    designations = list_consensus_designations(ctx.tx, parent)
     pending = list_pending_items(ctx.tx, parent)
+    designations = _list_designations_for_items(ctx, parent, pending)
     on_page = ctx.tx.capabilities.get(ctx.account).renders_web_pages
     entered = _split_by_designation(
         next((field.value for field in form.fields if field.name == "designation"), ""), designations
@@ -108,6 +108,17 @@ def _make_multipart_determination_form(ctx: Context, parent: Poll, form: Form) -
     )
 
 
+def _list_designations_for_items(ctx: Context, parent: Poll, items: Sequence[Poll]) -> Sequence[str]:
+    """List the designations that some item allows. If there are none, list all, so that the refusal can say why."""
+    designations = list_consensus_designations(ctx.tx, parent)
+    allowed: set[str] = set()
+    for item in items:
+        allowed.update(get_allowed_outcomes(ctx.tx, item))
+        if allowed.issuperset(designations):  # A poll can have hundreds of items.
+            break
+    return [designation for designation in designations if designation in allowed] or designations
+
+
 def _split_by_designation(raw: str, designations: Sequence[str]) -> Mapping[str, str]:
     clauses = (clause.partition("=") for clause in raw.split("|") if "=" in clause)
     return {
@@ -119,10 +130,7 @@ def _split_by_designation(raw: str, designations: Sequence[str]) -> Mapping[str,
 
 def _adapt_meaning_field(ctx: Context, poll: Poll, form: Form) -> Form:
     """Drop the meaning field if no designation needs it, and require it if all of them do."""
-    possible = [
-        determination.list_possible_designation_outcomes(poll, outcome)
-        for outcome in list_designations_consistent_with_votes(ctx.tx, poll)
-    ]
+    possible = get_allowed_outcomes(ctx.tx, poll).values()
     if not any(possible):
         return form.remove_fields("effect")
     return form.update_field("effect", required=all(possible))

@@ -31,7 +31,11 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
         if event.old_objection_reason is None or objection is None or objection.state not in UNRESOLVED_STATUSES:
             return None
         settling.withdraw_objection(ctx, objection)
-        return Text("Your objection has been withdrawn.")
+        return (
+            Text("Your dispute has been withdrawn.")
+            if objection.is_dispute
+            else Text("Your objection has been withdrawn.")
+        )
     anonymous.require_not_used_link(ctx)
     anonymous.require_no_anonymous_objection(ctx, poll, participant)
     if objection is not None and objection.state == ObjectionStatus.OVERRULED:

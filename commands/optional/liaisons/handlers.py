@@ -8,6 +8,7 @@ from bot.blocks import Button, ButtonRow, ListItem, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.feature import passes_guard
+from bot.framework.pagination import require_page_exists
 from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
@@ -140,6 +141,7 @@ def show_request_list(ctx: Context, command: commands.ListLiaisonRequests) -> Re
     closed = command.closed
     offset = (command.page - 1) * CHAT_PAGE_SIZE
     sides = selectors.list_visible_requests(ctx, is_open=not closed, limit=CHAT_PAGE_SIZE + 1, offset=offset)
+    require_page_exists(command.page, sides)
     open_sides = (
         []
         if closed

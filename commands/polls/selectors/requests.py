@@ -58,7 +58,7 @@ def get_call_to_vote(
     entered_by = voter.entered_by_number if voter and voter.has_voted and not ignores_vote else None
     if ignores_vote or (poll.rules.is_secret and not entered_by):
         voter = None
-    has_news = voter is None or voter.changed_seq or poll.last_call or poll.corrected_at
+    has_news = voter is None or voter.changed_seq or poll.last_call or poll.corrected_at or poll.posting.reminded_at
     batch = batch or (poll,)
     poll_ids = tuple(listed.id for listed in batch)
     is_promised = poll.is_record or (can_pass_unless_objected(poll) and not poll.item_count)

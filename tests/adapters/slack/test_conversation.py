@@ -59,9 +59,9 @@ async def test_mention_is_answered_anywhere_in_a_sentence(ana: SlackUser) -> Non
     assert "You voted" in (await say(ana, "@Convenor vote P-1 yes, thanks!")).block_text
 
 
-async def test_secret_vote_in_a_mention_gets_a_warning(ana: SlackUser) -> None:
+async def test_hidden_vote_in_a_mention_gets_a_warning(ana: SlackUser) -> None:
     warning = "Everyone in this channel can read your message."
-    await ana.run_command('poll "Tea?" votes:never')
+    await ana.run_command('poll "Tea?"')
     assert warning not in (await ana.run_command("vote P-1 yes")).block_text
     assert warning in (await say(ana, "@Convenor vote P-1 no")).block_text
     offer = await say(ana, "@Convenor vote P-9 yes")

@@ -11,6 +11,7 @@ from bot.errors import FormRequired
 from bot.framework import hooks
 from bot.framework.calls import button_for
 from bot.framework.error_replies import no_group_error
+from bot.framework.pagination import require_page_exists
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.rendering import phrases
@@ -66,6 +67,7 @@ def show_group_list(ctx: Context, command: ListGroups) -> Reply:
     next_page = ButtonRow((button_for(Text("Next page"), partial(ListGroups, page=command.page + 1)),))
     own_groups = groups.list_joined_groups(tx, ctx.person.id) if ctx.person.id is not None else []
     public_groups = groups.list_public_in_workspace(tx, origin.whole_workspace, PAGE_SIZE + 1, offset)
+    require_page_exists(command.page, public_groups)
     own_ids = {group.group_id for group in own_groups}
     blocks = overview.render_group_list(
         own_groups, [group for group in public_groups[:PAGE_SIZE] if group.id not in own_ids]

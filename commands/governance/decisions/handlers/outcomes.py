@@ -10,6 +10,7 @@ from bot.contracts.interactions import Reply
 from bot.framework.calls import page_button_for
 from bot.framework.feature import RelatedDetails
 from bot.framework.inbox import InboxItem
+from bot.framework.pagination import require_page_exists
 from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
@@ -110,6 +111,7 @@ def show_decision_list(ctx: Context, command: ListDecisions) -> Reply:
     """Show a page of the group's decisions, optionally filtered by status or search words."""
     offset = (command.page - 1) * DECISIONS_PER_PAGE
     rows = entities.search_decisions(ctx, command.state, command.search, offset + DECISIONS_PER_PAGE + 1)[offset:]
+    require_page_exists(command.page, rows)
     next_page = page_button_for(
         Text("Older decisions"),
         partial(ListDecisions, state=command.state, search=command.search, page=command.page + 1),

@@ -48,27 +48,35 @@ def list_consensus_designations(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
     )
 
 
-def list_designations_consistent_with_votes(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
-    """List the poll's designations that its votes and objections do not contradict."""
+def get_allowed_outcomes(tx: UnitOfWork, poll: Poll) -> dict[str, list[str]]:
+    """Map each designation that `parse_outcome` accepts to its allowed meanings, or to none if it implies one."""
     designations = list_consensus_designations(tx, poll)
     evidence = determination.collect_evidence(tx, poll)
-    return [
-        designation
-        for designation in designations
-        if find_designation_exclusion_reason(designation, designations, evidence) is None
-    ]
+    allowed = {}
+    for designation in designations:
+        meanings = [
+            meaning
+            for meaning in determination.list_possible_designation_outcomes(poll, designation) or ("",)
+            if _is_within_decision_rules(tx, poll, _parse_meaning(poll, designation, meaning))
+        ]
+        if meanings and find_designation_exclusion_reason(designation, designations, evidence) is None:
+            allowed[designation] = [*filter(None, meanings)]
+    return allowed
+
+
+def _is_within_decision_rules(tx: UnitOfWork, poll: Poll, outcome: DeterminedOutcome) -> bool:
+    needs_recount = outcome.is_adopted and poll.rules.is_outside_charter
+    return not needs_recount or adoption.meets_decision_rules(tx, poll, outcome.winning_options)
 
 
 def suggest_consensus_designations(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequence[Suggestion]:
-    """Suggest the designations that the poll's votes and objections do not contradict.
+    """Suggest the designations that the poll's votes, objections and decision rules allow.
 
     Only those that match the input are suggested. Without a poll that has a result, the defaults are used.
     """
     poll = _find_named_poll(ctx)
     outcomes = (
-        list_designations_consistent_with_votes(ctx.tx, poll)
-        if poll is not None and poll.has_result
-        else DEFAULT_DESIGNATIONS
+        tuple(get_allowed_outcomes(ctx.tx, poll)) if poll is not None and poll.has_result else DEFAULT_DESIGNATIONS
     )
     query = normalize_name(raw)
     return [
@@ -93,10 +101,7 @@ def suggest_adoption_meanings_of_designation(ctx: Context, raw: str, accepts: Su
 
 
 def _list_meanings(ctx: Context, poll: Poll) -> tuple[str, ...]:
-    per_outcome = (
-        determination.list_possible_designation_outcomes(poll, outcome)
-        for outcome in list_designations_consistent_with_votes(ctx.tx, poll)
-    )
+    per_outcome = get_allowed_outcomes(ctx.tx, poll).values()
     return tuple(dict.fromkeys(meaning for choices in per_outcome for meaning in choices))
 
 
@@ -121,8 +126,7 @@ def parse_outcome(ctx: Context, poll: Poll, raw: str, raw_meaning: str) -> Deter
         CommandError: The designation is unknown or contradicted by the votes, or a required meaning is missing.
     """
     outcome = _parse_meaning(poll, _parse_designation(ctx, poll, raw), raw_meaning)
-    needs_recount = outcome.is_adopted and poll.rules.is_outside_charter
-    if needs_recount and not adoption.meets_decision_rules(ctx.tx, poll, outcome.winning_options):
+    if not _is_within_decision_rules(ctx.tx, poll, outcome):
         text = Text(
             "This poll cannot adopt that. {limit} Ask again with your group’s usual voting method.",
             limit=format_adoption_limit(poll.rules),

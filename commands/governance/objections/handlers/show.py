@@ -7,8 +7,8 @@ from functools import partial
 
 from bot.blocks import Block, Button, Footnote, Heading, Paragraph
 from bot.contracts.interactions import Reply
-from bot.errors import not_found_error
 from bot.framework.feature import RelatedDetails, passes_guard
+from bot.framework.pagination import require_page_exists
 from bot.framework.router import CommandRouter
 from bot.i18n import Bold, Text, verbatim_text
 from commands.common.context import Context
@@ -131,6 +131,7 @@ def show_comment_list(ctx: Context, command: ListComments) -> Reply:
     poll = command.poll
     limit = COMMENTS_PER_MESSAGE
     page_comments = comments.list_newest(ctx.tx, poll.id, limit + 1, (command.page - 1) * limit)
+    require_page_exists(command.page, page_comments)
     if not page_comments and objections.list_for_poll(ctx.tx, poll.id):
         return ctx.run_command(partial(ShowPoll, poll=poll, section=PollSectionChoice.OBJECTIONS))
     blocks: list[Block] = [
@@ -162,8 +163,7 @@ def show_comment_disposition(ctx: Context, command: ShowCommentDisposition) -> R
     limit = COMMENTS_PER_MESSAGE
     page_comments = comments.list_ordered_by_poll_item(tx, poll.id, limit + 1, (command.page - 1) * limit)
     counts = comments.count_comments(tx, poll.id)
-    if not page_comments and command.page > 1:
-        raise not_found_error(Text("There is no page {page}.", page=command.page))
+    require_page_exists(command.page, page_comments)
     reply = public_comments.render_disposition(
         poll, counts, comments.count_accepted(tx, poll.id), page_comments[:limit]
     )

@@ -91,7 +91,8 @@ def list_objector_answers(ctx: Context, objection: Objection) -> list[Button]:
         ]
     if objection.state == ObjectionStatus.ANSWERED:
         maintain = partial(MaintainObjection, objection=objection)
-        buttons.append(button_for(Text("No, keep my objection"), maintain, group_id))
+        label = Text("No, keep my dispute") if objection.is_dispute else Text("No, keep my objection")
+        buttons.append(button_for(label, maintain, group_id))
     return buttons
 
 

@@ -107,7 +107,11 @@ def make_objection_list_item(objection: Objection) -> ListItem:
     """Return an objection as an item of a list. Its title names the poll."""
     poll = Code(objection.poll.short_id)
     question = objection.poll.question
-    title = Text("Objection to {poll}: {question}", poll=poll, question=question)
+    title = (
+        Text("Dispute of {poll}: {question}", poll=poll, question=question)
+        if objection.is_dispute
+        else Text("Objection to {poll}: {question}", poll=poll, question=question)
+    )
     if objection.is_comment:
         title = Text("Comment on {poll}: {question}", poll=poll, question=question)
     return ListItem(objection.short_id, title, STATUS_LABELS[objection.state], objection.raised_at)
@@ -292,7 +296,7 @@ def render_response_request(objection: Objection) -> InboxItem:
         news = Text("{name} maintains their objection.", name=name)
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=objection), objection.group_id)
     lead = _format_response_deadline(objection.poll)
-    if objection.poll.is_record and not objection.is_comment:
+    if objection.is_dispute:
         news = Text("{name} disputes this record.", name=name)
         choices = (make_edit_record_button(objection.poll), respond, *list_vote_buttons(objection.poll))
         return _make_inbox_item(objection, Text("Disputed"), news, *choices, quote=objection.text)
@@ -393,7 +397,11 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
         difference = LARGE_CHANGE_NOTICE
         details = versions.make_version_button(poll, poll.version_number)
     lead = Text("You can object again until {closes}", closes=ShortDateTime(poll.closes_at))
-    news = Text("The text has changed since you resolved or withdrew your objection.")
+    news = (
+        Text("The text has changed since you resolved or withdrew your dispute.")
+        if objection.is_dispute
+        else Text("The text has changed since you resolved or withdrew your objection.")
+    )
     again = button_for(Text("Object again"), partial(RaiseObjection, poll=poll), objection.group_id)
     return replace(
         _make_inbox_item(objection, lead, news, again, details),

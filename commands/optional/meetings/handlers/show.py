@@ -7,6 +7,7 @@ from functools import partial
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, FormRequired
 from bot.framework.calls import button_for
+from bot.framework.pagination import require_page_exists
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from commands.common.context import Context
@@ -61,6 +62,7 @@ def show_meeting_list(ctx: Context, command: ListMeetings) -> Reply:
     upcoming = [meeting for meeting in upcoming if meeting.planned_at >= ctx.visible_since]
     past = meetings.list_past(tx, group.id, MEETINGS_PER_PAGE + 1, offset, ctx.visible_since)
     cancelled = meetings.list_cancelled(tx, group.id, MEETINGS_PER_PAGE + 1, offset, ctx.visible_since)
+    require_page_exists(command.page, past or cancelled)
     next_page = None
     if max(len(past), len(cancelled)) > MEETINGS_PER_PAGE:
         next_page = button_for(Text("Earlier meetings"), partial(ListMeetings, page=command.page + 1), group.id)

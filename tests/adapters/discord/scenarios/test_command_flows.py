@@ -50,14 +50,15 @@ async def test_context_menu_creates_action_item_with_message_link(simulation: Si
     assert "discord.com/channels" in shown.text
 
 
-@pytest.mark.parametrize("message", ["Publish the draft?", "Publish the draft?\n" * 50], ids=["short", "long"])
+@pytest.mark.parametrize(
+    "message", ["Publish the draft?", "Hello.\n" * 45 + "Publish the draft?"], ids=["short", "long"]
+)
 async def test_context_menu_fills_the_poll_form(simulation: Simulation, ana: Member, message: str) -> None:
     form = await ana.run_context_menu("Put this to a vote", message)
-    print(form.data)
     assert "Publish the draft?" not in (await ana.run_command("poll list")).text
     preview = await ana.submit_modal(form)
-    print(preview.text, get_buttons(preview.data).keys())
-    assert "Publish the draft?" in preview.text
+    await ana.click_button("Post poll", preview)
+    assert "Publish the draft?" in (await ana.run_command("poll show", poll="P-1")).text
 
 
 async def test_data_export_is_sent_as_attachment(simulation: Simulation, ana: Member) -> None:
