@@ -106,6 +106,6 @@ async def test_scottish_stv_asks_the_voter_to_resolve_equal_ranks(world: World) 
 
 async def test_text_without_an_id_is_reviewed_after_the_item_is_picked(world: World) -> None:
     ana = await create_poll_and_action_item(world)
-    await ana.send('/action cancel "Write the report"', expect="refusal")
+    await ana.send('/action cancel reason:"Not needed"', expect="refusal")
     prompt = await ana.click("A-1 Write the report", expect="prompt")
     assert prompt.text.startswith("Do you want to run this command?")

@@ -57,7 +57,7 @@ async def test_context_menu_fills_the_poll_form(simulation: Simulation, ana: Mem
     form = await ana.run_context_menu("Put this to a vote", message)
     assert "Publish the draft?" not in (await ana.run_command("poll list")).text
     preview = await ana.submit_modal(form)
-    await ana.click_button("Post poll", preview)
+    await ana.click("Post poll", preview.data)
     assert "Publish the draft?" in (await ana.run_command("poll show", poll="P-1")).text
 
 
