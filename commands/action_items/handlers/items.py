@@ -13,6 +13,7 @@ from bot.errors import FormRequired, invalid_argument_error, require_change
 from bot.framework.calls import undo_buttons_for, unparsed
 from bot.framework.commands import Command
 from bot.framework.feature import passes_guard
+from bot.framework.pagination import require_page_exists
 from bot.framework.params import get_edited_value
 from bot.framework.router import CommandRouter, guard_for
 from bot.framework.undo import make_undo_buttons
@@ -107,7 +108,9 @@ def list_action_items(ctx: Context, command: ListActionItems) -> Reply:
     query = ListQuery(
         state=command.state, assignees=_get_assignee_filter(command.who), label=command.workstream, page=command.page
     )
-    return Reply(_render_list(ctx, query, _list_page(ctx, query)))
+    matches = _list_page(ctx, query)
+    require_page_exists(command.page, matches)
+    return Reply(_render_list(ctx, query, matches))
 
 
 def _get_assignee_filter(who: AssignedMembers | None) -> list[ParticipantNumber] | None:

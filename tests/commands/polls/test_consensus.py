@@ -315,6 +315,9 @@ async def test_rough_consensus_is_no_way_around_the_quorum(world: World, charter
 
     refusal = await ben.send('/decision determine P-1 "rough consensus" "Unopposed"', expect="refusal")
 
+    form = await ben.open_form("/decision determine P-1")
+    offered = {choice.value for field in form.fields for choice in field.choices}
+    assert offered == {"P-1", "strong support", "no consensus", "not adopted"}
     assert "meet your decision rules" in refusal.text
     assert "Put to a vote" in refusal.text
 
@@ -354,6 +357,7 @@ async def test_hum_adopts_its_loudest_option_where_a_majority_decides(
     await world.advance(days=8)
 
     line = f'/outcome P-1 "rough consensus" "Clear" effect:{effect}'
+    assert (effect in await ben.autocomplete("decision determine", "effect", poll="P-1")) == is_adopted
     if is_adopted:
         await ben.send(line)
     else:

@@ -181,17 +181,6 @@ async def test_outcome_of_a_hum_with_several_options_names_one(world: World) -> 
     assert (await list_audit_facts(world, "decision.determined"))[0]["options"] == ["CBOR"]
 
 
-async def test_form_offers_no_adoption_that_the_decision_rules_refuse(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send('/poll "Meet?" method:rough-consensus closes:"in 14 days"')
-    await ana.send("/vote P-1 live")
-    await world.advance(days=14)
-    refusal = await ana.send('/outcome P-1 "rough consensus" "Nobody objected."', expect="refusal")
-    assert "cannot adopt" in refusal.text
-    form = await ana.open_form("/outcome P-1")
-    assert [choice.value for field in form.fields for choice in field.choices] == ["no consensus"]
-
-
 async def test_ambiguous_designation_must_say_whether_the_proposal_is_adopted(world: World) -> None:
     ana, *_ = await create_closed_poll(world, W3C, ana="agree", ben="agree", dan='object reason:"No budget"')
     assert await ana.autocomplete("decision determine", "effect", poll="P-1") == ["adopted", "not adopted"]
