@@ -52,9 +52,9 @@ async def test_long_list_can_be_given_when_the_group_is_created(world: World) ->
     assert await list_imported_names(world) == NAMES
 
 
-async def test_one_invalid_line_keeps_the_whole_list_out(world: World) -> None:
+async def test_one_invalid_line_needs_a_preview(world: World) -> None:
     ana, *_ = await create_group(world)
-    await ana.send(f"{IMPORT} | {NAMES[0]}, government", expect="refusal")
+    await ana.send(f"{IMPORT} | {NAMES[0]}, government")
     assert await list_imported_names(world) == []
 
 
