@@ -102,7 +102,7 @@ def _render_footer(details: PollDetails) -> Footnote:
             total=details.eligible_count,
             n=abstained,
         )
-    status = Text("Closes {closes}.", closes=ShortDateTime(poll.closes_at))
+    status: LazyText = Text("Closes {closes}.", closes=ShortDateTime(poll.closes_at))
     if poll.state == PollStatus.SCHEDULED:
         status = format_opening(poll)
     elif poll.ended_at:
