@@ -70,6 +70,7 @@ def list_agenda_entries(
         *_list_reported_business(registry, context, SummarySection.AGENDA_ITEMS),
         *_make_entries(agenda_items.list_for_meeting(tx, meeting.id)),
         *_list_reported_business(registry, context, SummarySection.OPEN),
+        *_list_reported_business(registry, context, SummarySection.FINAL_AGENDA_ITEMS),
     ]
     first_entries = {entry.related_short_ids or index: entry for index, entry in reversed([*enumerate(entries)])}
     return [entry for index, entry in enumerate(entries) if first_entries[entry.related_short_ids or index] is entry]
