@@ -31,7 +31,7 @@ from storage.optional.meetings.meetings import Attendance, Meeting, MeetingStatu
 
 DAILY_GUEST_ADDITION_QUOTA: Final = DailyQuota(
     member_limit=100,
-    new_member_limit=10,
+    new_member_limit=50,  # Listed members count too, and a note-taker may add a guest afterwards.
     facilitator_limit=500,
     format_limit_reached=lambda n: Text(
         "You have reached the daily limit of {n} attendees that you can record. Ask a coordinator to record the rest.",
