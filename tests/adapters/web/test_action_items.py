@@ -75,7 +75,7 @@ async def test_change_returns_to_the_list_and_can_be_undone(amina: WebClient) ->
     assert "/harmattan/actions?sort=id&keep=2&flash=" in page.url
     assert list_ids(await amina.get("/harmattan/actions?sort=id")) == ["A-1", "A-3"]
     page = await amina.click("Undo", page)
-    assert "/harmattan/actions?sort=id&keep=2&flash=" in page.url
+    assert "/harmattan/actions?keep=2&sort=id&flash=" in page.url
     assert "Was due Fri 4 Dec" in page.visible_text
 
 

@@ -39,7 +39,7 @@ async def test_hidden_result_has_no_counts_or_names(site: Site, votes: str) -> N
     page = await ben.get("/~1/P-1")
 
     assert "Geneva Nairobi 1 of 4 voted." in page.visible_text
-    assert "Geneva ana" not in page.visible_text
+    assert page.visible_text.count("Geneva") == 1
     assert 'class="share"' not in page.text
     assert (await ben.get("/~1/P-1?card=voters")).status == 404
 
