@@ -27,7 +27,7 @@ class Speed(StrEnum):
     """How soon a person must hear of an item."""
 
     AT_ONCE = "at_once"
-    """Somebody is waiting for them."""
+    """Without waiting for the daily message, because somebody needs their response."""
     DAILY = "daily"
     """With their next daily message."""
     SILENT = "digest"

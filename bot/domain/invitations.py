@@ -14,7 +14,7 @@ from bot.frozen import frozen
 MAX_EMAILS: Final = 12
 """The emails that one group can send to one mailbox after its first invitation."""
 MAX_EMAILS_WITHOUT_NEW_POLL: Final = 4
-"""How many of those may lack a new binding poll, so that tasks and reminders leave room for polls."""
+"""How many of `MAX_EMAILS` may be sent without a new binding poll in them. The rest are reserved for such polls."""
 MIN_ACCEPTANCES_FOR_TRUST: Final = 3
 """The people who must accept before a group sends a second batch or, under open sign-up, anything but invitations."""
 MAX_NOTE_LENGTH: Final = 300
@@ -28,13 +28,16 @@ class InviteeTopic(StrEnum):
     TURN = "turn"
     REMINDER = "reminder"
     GROUP_NEWS = "group_news"
-    """A draft or a new meeting. It joins any email, but causes only the first without a binding poll."""
+    """A draft or a new meeting. It is added to emails that are sent anyway.
+
+    It causes an email of its own only while none of `MAX_EMAILS_WITHOUT_NEW_POLL` has been used.
+    """
     QUICK_POLL = "quick_poll"
     """Any poll that is not a proposal."""
     MEETING_TIME = "meeting_time"
     """A meeting's time has been chosen by a poll, moved or cancelled."""
     RESULT = "result"
-    """The result of a poll that they were sent. That of any other proposal only joins an email."""
+    """A poll's result. It can cause an email of its own only if the invitee was sent that poll."""
 
 
 @frozen

@@ -22,7 +22,7 @@ class AuditVisibility(Enum):
 
 @frozen
 class OrdinaryAct:
-    """A kind of audit entry that never records the use of a role's power on a person or on a running procedure."""
+    """A kind of audit entry for everyday activity, such as opening a poll. Compare `PrivilegedAct`."""
 
     description: Text
     _: KW_ONLY
@@ -31,10 +31,10 @@ class OrdinaryAct:
 
 @frozen
 class PrivilegedAct:
-    """A kind of audit entry that records the use of a role's power on a person or on a running procedure.
+    """A kind of audit entry for a use of authority over a person or a procedure, such as overruling an objection.
 
-    An entry that Convenor makes by itself is no such use. An anonymous one without an actor is the act of a
-    workspace administrator.
+    Reports count these, except those that Convenor made automatically. An entry of an anonymous kind that has no actor
+    does count: a workspace administrator made it.
     """
 
     description: Text
@@ -42,7 +42,7 @@ class PrivilegedAct:
     """`(count)`: the phrase for a report, such as "2 objections overruled"."""
     _: KW_ONLY
     only_on_others: bool = False
-    """Whether members can do the same to what is their own.
+    """Whether the act is privileged only when it is done to somebody else.
 
     An entry then counts only if its fact `participant` or `participants` names somebody other than its actor.
     """

@@ -1,6 +1,8 @@
 """Events, by which features react to each other without importing each other.
 
-A handler calls `CommandContext.emit_event`, and every `Feature.listeners` entry runs in the same transaction.
+A handler or job calls `CommandContext.emit_event`, and the `Feature.listeners` for that type of event run at once, in
+the same transaction. A listener may return a text, which the emitter can add to its reply. An event concerns
+`ctx.group` unless it names a group. To find its listeners, search for `listen_for(` followed by its name.
 """
 
 from __future__ import annotations
@@ -29,7 +31,10 @@ class GroupCreated(Event):
 
 @frozen
 class GroupTimezoneChanged(Event):
-    """The event that the context's group has a new time zone. Listeners move their series, and may report on them."""
+    """The event that a group's time zone was changed. Both values are IANA names.
+
+    Listeners move whatever repeats, such as reminders and turns, to the new zone. They may return a text for the reply.
+    """
 
     old_timezone: str
     timezone: str
@@ -37,10 +42,13 @@ class GroupTimezoneChanged(Event):
 
 @frozen
 class GroupHolidayChanged(Event):
-    """The event that `ctx.group.holidays` have changed. Listeners reschedule their series, and may report on them."""
+    """The event that a group's holidays have changed. `ctx.group.holidays` has the new ones.
+
+    Listeners reschedule whatever repeats, such as reminders and meetings. They may return a text for the reply.
+    """
 
     has_ended_early: bool
-    """Whether today was a holiday until now."""
+    """Whether a holiday that included today was removed. Rotations then resume at once."""
 
 
 @frozen
@@ -56,21 +64,39 @@ class ChannelAdded(Event):
 
 
 @frozen
+class MemberDeactivated(Event):
+    """The event that tells features to stop waiting for a member, for example for their vote.
+
+    It is emitted when a member leaves the group or its channels, loses the platform role that made them a member, or is
+    erased. It is not emitted for those in `MembersRemoved`. If they return, `MembersChanged` lists them.
+    """
+
+    participant_number: ParticipantNumber
+
+
+@frozen
 class MemberLeft(Event):
-    """The event that a member has left the group, so that their duties must be reassigned."""
+    """The event that tells features to hand over a former member's work, such as action items and turns.
+
+    It is emitted when a membership has ended, for any reason. After an ordinary removal by a coordinator, it waits
+    until Undo has expired. The membership of somebody who only left the group's channels ends after 30 days.
+    """
 
     participant_number: ParticipantNumber
 
 
 @frozen(kw_only=True)
 class MembersRemoved(Event):
-    """The event that a coordinator removed members. `MemberLeft` has already been emitted for each."""
+    """The event that tells features to cancel or void what a coordinator chose to when removing members.
+
+    If either flag is set, `MemberLeft` has already been emitted. Otherwise it follows when Undo expires.
+    """
 
     participant_numbers: tuple[ParticipantNumber, ...]
     were_never_eligible: bool
     """Whether they should never have been members. Their contributions to open polls then do not count."""
     should_cancel_posts: bool
-    """Whether what they posted is cancelled as well."""
+    """Whether the polls, action items and reminders that they created are cancelled as well."""
 
 
 @frozen
@@ -83,35 +109,51 @@ class ParticipantErasing(Event):
 
 @frozen
 class PlaceholderMembershipClaimed(Event):
-    """The event that a person who had joined by themselves took over the membership created for them."""
+    """The event that two memberships turned out to be one person's, and were merged.
+
+    Typically, a coordinator had listed or invited somebody who then joined separately. Polls merge the two entries on
+    their voter rolls.
+    """
 
     old_participant_number: ParticipantNumber
+    """The number of the duplicate membership, which ends."""
     new_participant_number: ParticipantNumber
+    """The number that the person has from now on: that of the membership which was created for them."""
 
 
 @frozen
 class FirstCommandUsed(Event):
-    """The event that a non-member, or a member who was added by others, makes their first change in a group.
+    """The event that a non-member, or a member whom others added, is about to run their first writing command.
 
-    Listeners may return a greeting.
+    The engine emits it. Listeners may return a greeting, which precedes the command's reply in a chat.
     """
 
     command_path: str
-    """The path of the command."""
+    """The command's canonical name, such as "poll vote"."""
 
 
 @frozen
 class MembersChanged(Event):
-    """The event that members joined, or that their role, stakeholder group or absences changed."""
+    """The event that members joined, returned or left a channel, or that their details changed.
+
+    The details are the name, role, stakeholder group and absences. Listeners update voter rolls, turns and planned
+    notifications.
+    """
 
     participant_numbers: tuple[ParticipantNumber, ...]
     joined_server_at: datetime | None = None
-    """When members by a platform role joined the server. They cannot vote in polls that opened earlier."""
+    """When the member joined the chat server, if the platform reported it. Otherwise None.
+
+    They are not added to the voter roll of a poll that opened before then.
+    """
 
 
 @frozen
 class ActionItemChanged(Event):
-    """The event that an action item for a poll, such as P-1.7, was added, completed, cancelled or reopened."""
+    """The event that an action item which follows up a poll has changed, for example by being added or completed.
+
+    The decisions feature then refreshes the progress that it shows for that poll's decision.
+    """
 
     group_id: int
     poll_short_id: str
@@ -119,7 +161,11 @@ class ActionItemChanged(Event):
 
 @frozen
 class DecisionSuspensionEnded(Event):
-    """The event that the action items suspended with a decision are resumed or cancelled."""
+    """The event that a decision's suspended action items are to be resumed or cancelled.
+
+    Action items are suspended when the decision that they carry out stops applying. The decisions feature emits this
+    when it applies again, or when a facilitator chooses to keep or cancel them.
+    """
 
     decision_id: int
     should_cancel_action_items: bool = False
@@ -127,14 +173,17 @@ class DecisionSuspensionEnded(Event):
 
 @frozen
 class PrivateButtonClicked(Event):
-    """The event that a button or form in a private conversation changed something. `reply` is the answer."""
+    """The event that a button or a form in a private conversation ran a command that changed something.
+
+    The engine emits it. The matching item in the person's daily message is then replaced with one line of `reply`.
+    """
 
     reply: Reply
 
 
 @frozen
 class DatabaseRestored(Event):
-    """The event that the database was restored from a backup. Later changes are lost."""
+    """The event that the database was restored from a backup, so all changes since `backup_made_at` are lost."""
 
     backup_made_at: datetime
 
@@ -156,7 +205,10 @@ class PollEndReason(StrEnum):
 
 @frozen(kw_only=True)
 class PollEnded(Event):
-    """The event that a poll has ended. It is emitted after the result has been stored."""
+    """The event that a poll was closed or cancelled. Listeners record a decision, or schedule the chosen meeting.
+
+    It is emitted after any result has been stored, and a second time if breaking a tie makes the poll pass.
+    """
 
     poll_key: str
     short_id: str
@@ -167,8 +219,8 @@ class PollEnded(Event):
 
 @frozen
 class MeetingDatesChanged(Event):
-    """A meeting was scheduled, moved, cancelled or restored."""
+    """The event that a meeting was scheduled, moved, cancelled or restored. Rotations that follow meetings adapt."""
 
     group_id: int
     is_routine: bool = False
-    """Whether a series has merely reached its next meeting."""
+    """True if Convenor only added the next meeting of a recurring series, and nobody chose a new date."""

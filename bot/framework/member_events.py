@@ -1,4 +1,4 @@
-"""Events about membership on a platform: who joins or leaves a workspace, and who has its roles."""
+"""Events about people's profiles and their platform roles, which are Discord roles and Slack user groups."""
 
 from __future__ import annotations
 
@@ -9,22 +9,15 @@ from bot.contracts.interactions import PlatformUserGroup
 from bot.domain.members import Role
 from bot.framework.events import Event
 from bot.frozen import frozen
-from bot.ids import MembershipId, ParticipantNumber, PersonId
-
-
-@frozen
-class MemberDeactivated(Event):
-    """The event that a member left the group or its workspace.
-
-    They are inactive until a `MembersChanged` event lists them.
-    """
-
-    participant_number: ParticipantNumber
+from bot.ids import MembershipId, PersonId
 
 
 @frozen
 class MemberStatusReported(Event):
-    """The event that a request may show that its caller has returned, or has gained or lost a platform role."""
+    """The event that asks the member sync to update the caller's membership from `ctx.request.platform_info`.
+
+    The caller may be admitted because of a platform role, reactivated, or deactivated because they have lost the role.
+    """
 
 
 @frozen
@@ -52,7 +45,7 @@ class RoleMappingRemoved(Event):
 class RoleMappingAdded(Event):
     """The event that a platform role or user group now confers membership.
 
-    The listener that synchronises it returns how many people are affected.
+    The member sync stores this mapping, and returns a text that says how many people are affected.
     """
 
     platform_role: PlatformUserGroup
@@ -61,19 +54,25 @@ class RoleMappingAdded(Event):
     group_role: Role = Role.MEMBER
     """The role in the group that its holders get."""
     sync_delay: timedelta = timedelta(0)
-    """How long the member sync must wait, because further holders follow in `RoleHoldersListed`."""
+    """How long to postpone the member sync, so that the remaining `RoleHoldersListed` batches are saved first."""
 
 
 @frozen
 class RoleHoldersListed(Event):
-    """The event that lists a further batch of holders of a platform role that has just been mapped."""
+    """The event that asks the member sync to add the people in `platform_role.accounts` to the group.
+
+    A role with many holders is saved in batches. This follows `RoleMappingAdded`, once for each further batch.
+    """
 
     platform_role: PlatformUserGroup
 
 
 @frozen
 class RoleHoldersDismissed(Event):
-    """The event that a batch of members loses what a platform role gave them, ahead of `RoleMappingRemoved`."""
+    """The event that asks the member sync to take away the membership or office that a platform role gave.
+
+    When a role's mapping is removed, this is emitted for each batch of its holders. `RoleMappingRemoved` follows.
+    """
 
     platform_role_id: str
     membership_ids: tuple[MembershipId, ...]

@@ -14,9 +14,9 @@ from bot.ports.queues import OUTAGE_SUMMARY_KIND, OutboxMessage
 from bot.ports.store import T
 
 MIN_CARD_EDIT_INTERVAL: Final = timedelta(seconds=1)
-"""The time between two edits of a card in a calm workspace."""
+"""The shortest time between two edits of a card. It applies while few cards in the workspace are changing."""
 MAX_CARD_EDIT_INTERVAL: Final = timedelta(seconds=15)
-"""The time to which that grows when many cards of a workspace keep changing."""
+"""The longest enforced wait between two edits of a card. It applies while many in the workspace keep changing."""
 
 
 def render_message(tx: T, registry: Registry[T], message: OutboxMessage, now: datetime) -> MessageContent | None:

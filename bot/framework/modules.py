@@ -36,11 +36,14 @@ class Module:
     commands: tuple[type[Command], ...] = ()
     """Single commands that belong to it, besides `starts`."""
     starts: tuple[type[Command], ...] = ()
-    """The commands that start new work, which are refused while it is off. Never a remedy, or one that only reads."""
+    """The commands that start new work, which are refused while the module is off.
+
+    Do not list those that only read, or that correct or contest existing work.
+    """
     record_queries: tuple[object, ...] = ()
     """SELECT statements with the parameter `group_id`. If one finds a row, the module stays listed while it is off."""
     find_obligation: Callable[[CommandContext[Any]], LazyText | None] = lambda ctx: None
-    """`(ctx)`: a sentence that says which obligation locks the module on, or None if it can be switched off."""
+    """`(ctx)`: a sentence that says why the module cannot be switched off now, or None if it can."""
 
 
 class ModuleOffError(CommandError):

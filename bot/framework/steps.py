@@ -19,7 +19,7 @@ R = TypeVar("R")
 BATCH_SIZE = 4
 """The number of people who are saved in one transaction. Removing one, which is slowest, takes about 30 ms."""
 INTERRUPTION_DELAY = timedelta(minutes=10)
-"""How long after an interruption the follow-up for the saved batches happens, such as their invitations."""
+"""If a command stops between batches, how long until the saved ones are followed up, such as by sending invitations."""
 
 
 class StepRunner(Protocol[T]):

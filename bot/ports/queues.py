@@ -20,7 +20,7 @@ class QueuePriority(IntEnum):
     HIGH = 0
     """Someone is waiting for it: cards, results, poll closes and requested reminders."""
     NORMAL = 1
-    """Digests, which report on everything above that is due at the same time, and what must precede the planner."""
+    """Digests, so that they include results due at the same time, and jobs that must run before the planner."""
     LOW = 2
     """The notification planner and daily messages."""
 

@@ -29,7 +29,7 @@ class Vault(Protocol):
         """
 
     def list_keys_by_email_in_transaction(self, tx: Any, namespace: str, value: str) -> Sequence[str]:
-        """List the keys for an email address as `list_keys` does, within an existing transaction."""
+        """List the keys for an email address as `list_keys_by_email` does, within an existing transaction."""
 
     async def put(self, namespace: str, key: str, value: str) -> None:
         """Store a value, replacing any previous one."""

@@ -67,4 +67,4 @@ class WebServices(Protocol):
         """Return a link that downloads one of a group's calendar events for a day, without signing in."""
 
     def make_revert_email_change_url(self, key: str) -> str:
-        """Return the link that reverses a change of address. No revocation ends it."""
+        """Return the link that reverses a change of address. It works even if the account's links are revoked."""

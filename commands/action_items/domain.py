@@ -25,7 +25,7 @@ UNDO_HOURS: Final = 24
 INBOX_DUE_OR_NEW_PERIOD: Final = timedelta(days=4)
 """Items that are due or were assigned within this time are in the inbox. It spans a weekend."""
 MAX_OPEN_OCCURRENCES: Final = 5
-"""A series waits while this many of its action items in a row are open."""
+"""A repeating action item gets no further occurrence while this many in a row are open."""
 
 
 def find_next_due_time(
@@ -49,7 +49,7 @@ def count_days_overdue(due_at: datetime, now: datetime, timezone: str) -> int:
 
 
 def collapse_series(items: Sequence[ActionItem]) -> list[tuple[ActionItem, list[ActionItem]]]:
-    """Return the latest of some action items from each series, with the earlier ones. A one-off item has none."""
+    """Group action items by series, as pairs of the latest item and the earlier ones. A one-off item stands alone."""
     by_series = defaultdict[int, list[ActionItem]](list)
     for item in items:
         insort(by_series[item.first_id or item.id], item, key=lambda other: other.number)
@@ -57,9 +57,10 @@ def collapse_series(items: Sequence[ActionItem]) -> list[tuple[ActionItem, list[
 
 
 def needs_own_overdue_notice(missed: Sequence[ActionItem], latest: ActionItem, now: datetime) -> bool:
-    """Return whether the last of a series' missed dates gets a notice besides the reminder of the latest date.
+    """Return whether the last missed occurrence of a repeating item needs a separate overdue notice.
 
-    The first miss does, unless both would arrive together. Later notices need a week without that reminder.
+    It does if `latest` is not due within a week. Otherwise the reminder of `latest` is enough, except after a single,
+    recent miss whose notice would not arrive together with that reminder.
     """
     missed_at = missed[-1].due_at
     if latest.due_at is None or missed_at is None or latest.due_at > now + WEEK:
@@ -158,15 +159,18 @@ class PastedItem:
     dates: DueDates
     due_timezone: str | None
     doubts: dict[str, LazyText]
-    """Why each of the other values cannot be used, by parameter."""
+    """By parameter name, why a value in the row, such as a due date, could not be used."""
     full_text: str
-    """The task with the words of those values. It may be too long for a title."""
+    """The task including the words that could not be used as values. It may be too long for a title."""
     is_for_everyone: bool
 
 
 @frozen
 class ActionItemAssigning(Event):
-    """The event that an action item is about to get new assignees."""
+    """The event that an action item is about to get new assignees.
+
+    The decisions feature raises `CommandError` if the item is a mediation and they are not neutral.
+    """
 
     item: ActionItem
     assignees: tuple[Member, ...]
@@ -174,7 +178,7 @@ class ActionItemAssigning(Event):
 
 @frozen
 class ActionItemRaised(Event):
-    """The event that a new action item comes from a meeting, or from the record of one of its decisions."""
+    """The event that a new action item arose from a meeting. The meetings module adds it to the minutes."""
 
     item: ActionItem
     meeting: str
@@ -183,14 +187,20 @@ class ActionItemRaised(Event):
 
 @frozen
 class ActionItemEnding(Event):
-    """The event that an open action item is about to be completed or cancelled."""
+    """The event that an open action item is about to be completed or cancelled.
+
+    If it is a mediation, the decisions feature resumes the appeal period that was paused for it.
+    """
 
     item: ActionItem
 
 
 @frozen
 class ActionItemReopening(Event):
-    """The event that an action item is about to be reopened."""
+    """The event that an action item is about to be reopened.
+
+    If Undo reopens a mediation, the decisions feature pauses the appeal period again.
+    """
 
     item: ActionItem
 

@@ -43,7 +43,7 @@ WHOLE_GROUP = Audience(argument="group", kind=AudienceKind.GROUP)
 
 
 def list_holidays(reminder: Reminder, group: GroupProfile) -> Breaks:
-    """List the holidays that apply to a reminder. Personal reminders are not the group's to pause."""
+    """List the group's holidays during which a reminder is paused. A personal reminder has none."""
     return () if reminder.is_personal else group.holidays
 
 

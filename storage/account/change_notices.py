@@ -40,7 +40,7 @@ class ChangeNotice(Model, table=True):
         Text("notifications of changes that affect you"), foreign_key="person.id", primary_key=True, sa_type=sa.Integer
     )
     entity_key: RetainedText = Field(primary_key=True, index=True)
-    """The key under which the planner knows it: `group_id` and `seq`, or the subject of an announcement."""
+    """The `InboxItem.key` of the notice. It is made of `group_id` and `seq`, or is an announcement's outbox subject."""
     group_id: int = Field(foreign_key="group.id", index=True)
     seq: int
     title: str = personal_column()

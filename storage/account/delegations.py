@@ -19,7 +19,7 @@ from storage.groups.tables import HAS_ACCOUNT_CONDITION, Account, Membership
 
 
 class Delegation(Model, table=True):
-    """An account whose link or code was handed to a coordinator."""
+    """An account whose sign-in link or code was given to a coordinator to pass on, who could therefore use it."""
 
     __tablename__ = "delegation"
 

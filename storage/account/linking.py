@@ -54,7 +54,7 @@ class LinkedAccount(Model, table=True):
 
 
 class LinkedParticipant(Model, table=True):
-    """A participant that an account's person was when the account was linked."""
+    """A group membership that an account brought along when it was linked. Unlinking takes it away again."""
 
     __tablename__ = "linked_participant"
     __table_args__ = (participant_key("number"),)

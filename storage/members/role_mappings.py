@@ -36,7 +36,10 @@ class RoleMapping(Model, table=True):
     is_mentionable: bool = False
     """Whether the bot may mention the role, because whoever mapped it could."""
     verified_at: datetime = datetime_column()
-    """When the role was known to exist. A member who seems to lose it later may only have seen it deleted."""
+    """When the role was last known to exist on its platform.
+
+    If it turns out to have been deleted, members who were deactivated since then for losing it are restored.
+    """
     is_deleted: bool = False
     """Whether it was deleted on its platform. Its holders remain members."""
 

@@ -14,16 +14,22 @@ from storage.db.session import Session
 
 
 class Agreement(Model, table=True):
-    """What makes a consensus poll a record. The poll's proposer is its recorder."""
+    """The details of a record: a poll that writes down what the group has already agreed, such as in a call.
+
+    The member who wrote it down, called the recorder, is stored as the poll's proposer.
+    """
 
     __tablename__ = "agreement"
 
     poll_id: int = Field(default=None, foreign_key="poll.id", primary_key=True)
     agreed_on: date
     needs_confirmation: bool
-    """Whether a facilitator has to agree first. It follows from the recorder's standing when they posted it."""
+    """Whether the record can become a decision only if a facilitator or coordinator agrees to it.
+
+    It is set on posting, if the recorder is an ordinary member and either is new or votes count by stakeholder group.
+    """
     replaced_poll_id: int | None = Field(default=None, foreign_key="poll.id")
-    """The final record that this one supersedes, once it is final itself."""
+    """The earlier record that this one replaces, if any. That one stays in force until this one becomes final."""
 
 
 class AgreementAttendee(Model, table=True):

@@ -23,7 +23,10 @@ class PollRecurrence(Model, table=True):
     series: Series = series_column()
     timezone: RetainedText
     is_interrupted: bool = False
-    """Whether the group's holiday cancelled this round. If a date becomes free, a copy of it continues the series."""
+    """Whether a holiday cancelled this poll and so stopped its series.
+
+    If a change of holidays frees a date, the series continues with a copy of this poll.
+    """
 
 
 def find_recurrence(session: Session, poll_id: int) -> PollRecurrence | None:

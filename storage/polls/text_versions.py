@@ -30,10 +30,10 @@ def compute_digest(*texts: object) -> str:
 
 @frozen
 class TextVersions:
-    """The digests that a poll lists."""
+    """The hashes ("digests") of a poll's wordings, which tell whether a ballot or a button is outdated."""
 
     ballot_digests: tuple[str, ...] = ()
-    """The digests of the ballots that count, newest first. Earlier ones remain after an edit that keeps the votes."""
+    """The wordings on which ballots count, newest first. Earlier ones remain after an edit that keeps the votes."""
     button_digests: tuple[str, ...] = ()
     """The digests on the buttons, forms and emails that are still valid, newest first."""
 

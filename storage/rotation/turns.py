@@ -68,7 +68,7 @@ class AssigneeStatus(StrEnum):
     HANDED_OVER = "handed_over"
     """Somebody took it over at their request, with nothing in return."""
     WITHDRAWN = "withdrawn"
-    """They lost it through an opt-out or an absence, of whose effect they were told then."""
+    """They lost the turn by opting out or declaring an absence, and were told so at the time."""
     DECLINED = "declined"
     DECLINED_AS_BACKUP = "declined_as_backup"
     """They were only the backup, and declined."""
@@ -157,7 +157,10 @@ class Turn(Model, table=True):
         sa_type=sa.Integer,
     )
     meeting_number: int | None = None
-    """The meeting that it follows. A later meeting of a series has no number yet. The module declares the key."""
+    """The meeting with which the turn starts. None if there is none, or that meeting has not been created yet.
+
+    Meetings are optional, so their module adds the foreign key.
+    """
     calendar_sequence: int = 0
     changed_at: datetime = datetime_column()
     rescheduled_at: datetime | None = datetime_column(default=None, nullable=True)

@@ -92,7 +92,7 @@ class VotingMethod(StrEnum):
 
 
 INPUT_ONLY_METHODS: Final = frozenset({VotingMethod.CONSENSUS, VotingMethod.DOTS})
-"""The methods that stand for another, so that no poll or charter has them."""
+"""Shorthands that a proposer can choose. Each is replaced by a real method, so no poll or charter stores one."""
 OPEN_CALL_METHODS: Final = frozenset({VotingMethod.COMMENTS, VotingMethod.SIGNATURES, VotingMethod.NOMINATIONS})
 """The methods of polls that are addressed to everyone, and so have no voter roll and no ballots."""
 

@@ -3,9 +3,15 @@
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
+from bot.framework.events import (
+    GroupHolidayChanged,
+    GroupTimezoneChanged,
+    MemberDeactivated,
+    MembersChanged,
+    PrivateButtonClicked,
+)
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
-from bot.framework.member_events import MemberDeactivated, ProfileReported
+from bot.framework.member_events import ProfileReported
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.common.delivery import mentions

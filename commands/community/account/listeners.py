@@ -5,8 +5,14 @@ from __future__ import annotations
 from bot.blocks import Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.domain.members import get_reported_locale_and_timezone, should_update_stored_name
-from bot.framework.events import GroupHolidayChanged, GroupTimezoneChanged, MembersChanged, PrivateButtonClicked
-from bot.framework.member_events import MemberDeactivated, PersonTimezoneChanged, ProfileReported
+from bot.framework.events import (
+    GroupHolidayChanged,
+    GroupTimezoneChanged,
+    MemberDeactivated,
+    MembersChanged,
+    PrivateButtonClicked,
+)
+from bot.framework.member_events import PersonTimezoneChanged, ProfileReported
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.i18n import LazyText
 from bot.rendering.reply_json import serialize_text

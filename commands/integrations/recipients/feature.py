@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
-from bot.framework.events import MemberLeft, MembersRemoved
+from bot.framework.events import MemberDeactivated, MemberLeft, MembersRemoved
 from bot.framework.feature import EntityLookup, Feature, listen_for
-from bot.framework.member_events import MemberDeactivated
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.integrations.recipients import commands, handlers, listeners, notifications, selectors

@@ -43,7 +43,7 @@ def list_policy_methods(policy: PollPolicy) -> tuple[str, ...]:
 
 
 def add_adoption_limits(poll: Poll, policy: PollPolicy) -> PollRules:
-    """Return the rules of a poll that is opening, noting what nobody may overrule or determine in it."""
+    """Return the rules of a poll that is opening, with `has_fallback_vote` and `is_outside_charter` set."""
     seeks_consensus = poll.method in (*CONSENSUS_METHODS, VotingMethod.HUM) and poll.is_proposal and not poll.purpose
     is_governed = poll.is_binding or poll.rules.is_determined_by_facilitator
     return replace(
@@ -58,14 +58,15 @@ def _has_replaceable_quorum(policy: PollPolicy) -> bool:
 
 
 def needs_responses(rules: PollRules, policy: PollPolicy) -> bool:
-    """Return whether silence cannot carry a new poll with these rules of a policy, however long it is open."""
+    """Return whether a new poll would need responses to pass, even if it were open for long and nobody objected."""
     return not (rules.can_pass_in_silence and (policy.decision_quorum is None or _has_replaceable_quorum(policy)))
 
 
 def can_silence_replace_quorum(poll: Poll, policy: PollPolicy) -> bool:
-    """Return whether silence can replace a poll's decision quorum, once the poll is long enough.
+    """Return whether notified voters who do not respond may count towards the quorum, if the poll is long enough.
 
-    It replaces only Convenor's default, and never speaks for a stakeholder group. An open poll keeps its rules.
+    They may only under Convenor's default quorum, and if no rule needs responses from stakeholder groups. A poll that
+    opened without a silence quorum never gains one.
     """
     is_allowed = _has_replaceable_quorum(policy) and not poll.purpose
     is_promised = bool(poll.rules.silence_quorum) or not poll.has_opened
@@ -73,9 +74,10 @@ def can_silence_replace_quorum(poll: Poll, policy: PollPolicy) -> bool:
 
 
 def add_silence_quorum(rules: PollRules) -> PollRules:
-    """Let silence meet the initial quorum of `with_decision_quorum`, from the time at which that is reduced.
+    """Return the rules with `silence_quorum` set to the full decision quorum.
 
-    The quorum of a group of two cannot fall, but it waits for its reduction like any other.
+    It applies only once `reduced_decision_quorum` has been applied. That field is therefore set even if the quorum
+    cannot fall, as in a group of two, so that silence never decides a short poll.
     """
     return replace(rules, silence_quorum=rules.decision_quorum, reduced_decision_quorum=rules.lowest_decision_quorum)
 
@@ -116,4 +118,4 @@ class ConsensusEvidence:
     overruled_objection_count: int = 0
     """The number of objections that were overruled, which their authors have not given up."""
     has_fallback_vote: bool = False
-    """Whether only a vote can overcome an objection."""
+    """See `PollRules.has_fallback_vote`."""

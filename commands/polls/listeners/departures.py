@@ -1,7 +1,10 @@
 """The effect on a poll when a member leaves or is removed.
 
-The poll no longer waits for their vote. A vote that they already cast still counts, because a channel's
-moderator could otherwise remove votes.
+When a member leaves (`MemberDeactivated`), open polls stop waiting for their vote. A vote that they already cast still
+counts, because a channel's moderator could otherwise remove votes.
+
+A removal by a coordinator (`MembersRemoved`) does not shrink a voter roll, unless the coordinator says that the member
+was never eligible.
 """
 
 from __future__ import annotations
@@ -11,9 +14,8 @@ from typing import Final
 
 from bot.blocks import Block
 from bot.domain.polls.poll_rules import PollRules, RollSize, remove_voter_from_sizes, sum_roll_sizes
-from bot.framework.events import MembersRemoved
+from bot.framework.events import MemberDeactivated, MembersRemoved
 from bot.framework.feature import RelatedDetails
-from bot.framework.member_events import MemberDeactivated
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.selectors.finding import list_open_votable_polls

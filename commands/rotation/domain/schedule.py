@@ -20,7 +20,7 @@ class TurnPeriod(NamedTuple):
     ends_at: datetime
 
     def get_last_day(self, timezone: str) -> datetime:
-        """Return an instant on the last day in any reader's calendar: a local day before the end, or the start."""
+        """Return the time to display as the turn's last day: one day before its end, but not before its start."""
         day_before = self.ends_at.astimezone(get_timezone(timezone)).replace(tzinfo=None) - DAY
         return max(self.starts_at, local_to_utc(day_before, timezone))
 
@@ -167,5 +167,5 @@ def match_turns_to_periods(
 
 
 def get_last_day(turn: Turn) -> datetime:
-    """Return an instant on a turn's last day in any reader's calendar."""
+    """Return the time to display as a turn's last day. See `TurnPeriod.get_last_day`."""
     return TurnPeriod(turn.starts_at, turn.ends_at).get_last_day(turn.group.timezone)

@@ -11,7 +11,7 @@ from bot.domain.polls.results import PollResult, Reach, ResultRow
 from bot.domain.polls.verdict import ResultReason
 
 LAST_CALL_PERIOD: Final = timedelta(days=3)
-"""In working time."""
+"""The working time by which a poll is extended for stakeholder groups in which nobody has voted."""
 
 
 def list_silent_rows(rows: Iterable[ResultRow]) -> list[ResultRow]:
@@ -20,7 +20,7 @@ def list_silent_rows(rows: Iterable[ResultRow]) -> list[ResultRow]:
 
 
 def list_silent_groups(rows: Iterable[ResultRow]) -> tuple[str, ...]:
-    """List the names of the silent stakeholder groups. One that shares its row with a vote stays unknown."""
+    """List the stakeholder groups in which nobody voted, except any that are merged into a row that has votes."""
     return tuple(name for row in list_silent_rows(rows) for name in row.stakeholder_names if name)
 
 
