@@ -1,7 +1,8 @@
 """A program that runs the busy group with whichever version of Convenor is on its path.
 
-    driver.py build URL     plays the scripts in an empty database, and writes `sent.json`
-    driver.py resume URL    lets the days after the upgrade pass
+    driver.py build URL          plays the busy group in an empty database, and writes `sent.json`
+    driver.py resume URL         lets the days after the upgrade pass
+    driver.py play URL SCRIPT…   plays other scripts of this folder
 
 Every release runs this file, so it may import only names that all of them have.
 """
@@ -110,11 +111,23 @@ async def resume(url: str) -> list[str]:
         return [post.text for post in (await site.world.advance_to(END)).step.posts if not post.is_edited]
 
 
+async def play_scripts(url: str, names: Sequence[str]) -> None:
+    """Play scripts in which every line must succeed."""
+    async with open_site(url) as site:
+        site.world.simulation.checks_limits = False
+        for name in names:
+            for line in read_script(name):
+                step = await run_script_line(site.world.simulation, line)
+                assert step.is_successful, f"{step.input_line}\n{step.text}"
+
+
 if __name__ == "__main__":
     tune_garbage_collector()
-    _, action, database_url = sys.argv
+    _, action, database_url, *scripts = sys.argv
     with derive_keys_from(action), patch("bot.app.bootstrap.Store", SameThreadStore):
         if action == "build":
             Path("sent.json").write_text(asyncio.run(build(database_url)), encoding="utf-8")
+        elif action == "play":
+            asyncio.run(play_scripts(database_url, scripts))
         else:
             asyncio.run(resume(database_url))
