@@ -122,7 +122,6 @@ async def test_undecided_proposal_needs_the_coordinator_until_it_is_asked_again(
     assert "Repeat poll" not in (await ana.send("/digest show")).text
 
 
-@pytest.mark.small
 async def test_own_series_and_moved_meeting_appear_once(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/group modules on:meetings")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from datetime import timedelta
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from bot.domain.audit_export import parse_checkpoint
@@ -80,6 +81,7 @@ async def test_full_digest_fits_every_platform(world: World) -> None:
     await ana.send("/digest show")
 
 
+@pytest.mark.all_modules
 async def test_busy_digest_and_home_keep_their_word_budgets(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben, cleo, dan = await create_group(
         world, members={"ana": GOVERNMENT, "ben": CIVIL, "cleo": PRIVATE, "dan": TECHNICAL}

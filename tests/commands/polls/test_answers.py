@@ -13,8 +13,6 @@ from storage.polls import polls
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 
-pytestmark = pytest.mark.small
-
 
 @pytest.fixture
 async def members(world: World) -> list[Actor]:

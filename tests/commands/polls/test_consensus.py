@@ -12,8 +12,6 @@ from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.snapshot import cached_setup
 
-pytestmark = pytest.mark.small
-
 OPEN = '/consensus "Meet monthly?"'
 EDIT = '/poll edit P-1 text:"Calls last all day." confirmed:yes'
 MUTE = "/settings messages:off"

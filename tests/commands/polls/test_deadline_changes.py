@@ -11,8 +11,6 @@ from tests.support.harness import START, Actor, Expectation, World
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.scenarios.new_groups import activate_group
 
-pytestmark = pytest.mark.small
-
 
 async def move_deadline(actor: Actor, days: int, expect: Expectation = "success") -> str:
     return (await actor.send(f'/poll extend P-1 "in {days} days" "Wrong date"', expect=expect)).text

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view, render_notation
@@ -43,6 +44,7 @@ async def test_manage_menu_is_shown_only_to_the_proposer_and_facilitators(
     assert f"[[Manage poll|{MANAGE_OPTIONS.replace('Remind voters; ', '')}]]" in render_notation(world.last_response)
 
 
+@pytest.mark.all_modules
 async def test_closed_poll_details_match_approved_view(
     world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
 ) -> None:

@@ -114,6 +114,7 @@ async def test_public_sees_small_groups_combined_and_is_promised_no_anonymity(wo
     assert "identified" not in page
 
 
+@pytest.mark.all_modules
 async def test_ballot_says_what_the_public_will_see(world: World) -> None:
     ana, *_ = await publish_twelve_members(world)
     opened = await ana.send('/poll open "Adopt?"')
@@ -127,6 +128,7 @@ async def test_ballot_says_what_the_public_will_see(world: World) -> None:
     assert "may infer it" not in await read_reply(ana, "/vote P-1 no")
 
 
+@pytest.mark.all_modules
 async def test_email_says_once_what_the_public_will_see(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     _, invitations = await send_invitations(site, ana, f"Kaja <{KAJA}>, government")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.contracts.interactions import UserLocale
 from bot.errors import ErrorCode
 from bot.rendering.plain_text import render_plain_text
@@ -182,6 +184,7 @@ async def test_recusal_from_an_item_survives_new_members_joining(world: World) -
     assert "with an objection" not in read_poll_card(world)
 
 
+@pytest.mark.all_modules
 async def test_comments_on_items_need_responses_after_closing(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)

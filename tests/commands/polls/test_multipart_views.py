@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view
@@ -27,6 +28,7 @@ async def open_call_with_objections(world: World, rules: str = "") -> list[Actor
     return people
 
 
+@pytest.mark.all_modules
 async def test_multipart_call_matches_approved_views(world: World, snapshot: SnapshotAssertion) -> None:
     ana, _, _, dan = await open_call_with_objections(world)
     assert format_view(await ana.open_form("/call")) == snapshot(name="call-form")

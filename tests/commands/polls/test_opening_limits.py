@@ -9,8 +9,6 @@ from storage.polls.polls import Poll
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
-pytestmark = pytest.mark.small
-
 
 @pytest.mark.parametrize(
     "charter", ["balanced", "roberts-majority", "w3c-consensus", "ietf-rough-consensus", "debian-resolution"]

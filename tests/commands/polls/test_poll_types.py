@@ -8,8 +8,6 @@ from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.repeated_polls import read_settings
 
-pytestmark = pytest.mark.small
-
 SPELLINGS = (
     '/consensus "{}"',
     '/consensus poll "{}"',

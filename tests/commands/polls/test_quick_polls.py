@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.contracts.interactions import Form
 from tests.support.database.verification import assert_verified
 from tests.support.harness import World, make_app_with_quotas
@@ -55,6 +57,7 @@ async def test_secret_and_binding_results_are_final(world: World) -> None:
     assert "is final" in (await ana.send("/poll reopen P-2", expect="refusal")).text
 
 
+@pytest.mark.all_modules
 async def test_quick_poll_is_no_agenda_item(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send(LUNCH)
@@ -65,6 +68,7 @@ async def test_quick_poll_is_no_agenda_item(world: World) -> None:
     assert "Lunch?" not in agenda
 
 
+@pytest.mark.all_modules
 async def test_starting_points_keep_their_meaning_under_published_rules(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send("/charter propose roberts-majority confirmed:yes")

@@ -18,8 +18,6 @@ from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import GNSO, IETF, W3C
 from tests.support.snapshot import cached_setup
 
-pytestmark = pytest.mark.small
-
 HALL = '/agreed "Rent the hall" yesterday'
 MEMBERS_PROPOSE = ' overrides:"proposer_role=member"'
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from adapters.console.simulation import MAIN_CHANNEL
 from bot.contracts.interactions import Form
 from tests.support.harness import World
@@ -85,6 +87,7 @@ def list_channel_messages(world: World, text: str) -> list[str]:
     ]
 
 
+@pytest.mark.all_modules
 async def test_check_in_keeps_one_card_and_decides_nothing(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send('/poll "How is it going?" "Well, Slowly, Badly" every monday closes:"in 3 weeks"')
@@ -103,6 +106,7 @@ async def test_check_in_keeps_one_card_and_decides_nothing(world: World) -> None
     assert "How is it going?" not in (await ana.send("/meeting show M-1")).text
 
 
+@pytest.mark.all_modules
 async def test_check_in_is_not_in_minutes_and_has_no_tiebreak(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll "Which tea?" "Green, Black" every:"tuesday 9:00"')
@@ -139,6 +143,7 @@ async def test_binding_recurring_poll_posts_a_card_and_result_each_round(world: 
     assert len(list_channel_messages(world, "Pay the bills?")) == 7, "four cards and three results"
 
 
+@pytest.mark.all_modules
 async def test_objection_to_a_check_in_is_not_on_the_agenda_or_in_minutes(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send('/poll "Are you well?" "every tuesday 9:00" method:consent')

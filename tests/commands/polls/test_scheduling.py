@@ -56,7 +56,6 @@ async def test_reversed_or_impossible_span_is_refused(world: World) -> None:
         assert typed in reply.text
 
 
-@pytest.mark.small
 async def test_chosen_time_closes_the_poll_and_is_announced(world: World) -> None:
     ana, ben, *_ = await create_group(world, timezone="UTC")
     await ana.send(BUDGET_CALL)
@@ -77,6 +76,7 @@ async def test_chosen_time_closes_the_poll_and_is_announced(world: World) -> Non
     "line",
     [BUDGET_CALL, '/meet 10 dec 14:00-15:30, 11 dec 9:00-9:45 about:"Budget call" link:https://example.org/call'],
 )
+@pytest.mark.all_modules
 async def test_meeting_gets_the_title_link_and_length(world: World, line: str) -> None:
     ana, *_ = await create_group(world)
     await ana.send(line)
@@ -111,6 +111,7 @@ async def test_opening_date_is_moved_in_the_same_words_as_other_dates(world: Wor
     assert "opens Wed 9 Dec, 14:00" in (await ana.send("/poll reschedule P-1 2 days later")).text
 
 
+@pytest.mark.all_modules
 async def test_undo_reopens_the_poll_and_cancels_its_meeting(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send(BUDGET_CALL)

@@ -208,6 +208,7 @@ def test_option_cannot_be_corrected_into_another_option() -> None:
 # Sign-on letters
 
 
+@pytest.mark.all_modules
 async def test_signature_counts_only_for_the_letter_that_was_read(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)

@@ -12,8 +12,6 @@ from tests.support.harness import Actor, Expectation, World
 from tests.support.scenarios.groups import CIVIL, FOUNDER_ONLY, create_group
 from tests.support.scenarios.new_groups import activate_group
 
-pytestmark = pytest.mark.small
-
 QUESTION = "Whom do you represent?"
 
 

@@ -11,8 +11,6 @@ from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import activate_group, read_memberships
 from tests.support.scenarios.offices import read_reply
 
-pytestmark = pytest.mark.small
-
 RECUSE = "/poll recuse P-1 confirmed:yes"
 WITHDRAW = "/poll recuse P-1 withdraw:yes"
 

@@ -148,7 +148,6 @@ async def test_undo_restores_the_end_of_a_running_turn(world: World) -> None:
     assert (await people["zed"].send("/rotation show")).text == before
 
 
-@pytest.mark.small
 @pytest.mark.parametrize(("days", "holders"), [(0, ["ben", "cleo", "dan"]), (1, ["cleo", "ben", "dan"])])
 async def test_start_today_keeps_a_chosen_order_unless_an_offer_was_sent(
     world: World, days: int, holders: list[str]

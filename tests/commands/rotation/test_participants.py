@@ -260,7 +260,6 @@ async def test_rotation_add_reverses_an_opt_out(world: World) -> None:
     assert "Rejoin rotation" not in (await dan.send("/rotation show")).text
 
 
-@pytest.mark.small
 async def test_members_without_a_stakeholder_group_are_one_group_once_two_others_take_part(world: World) -> None:
     (ana,) = await create_group(world, members={"ana": GOVERNMENT})
     await ana.send("/member add @ben @cleo @dan")

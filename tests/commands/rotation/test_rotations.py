@@ -44,7 +44,6 @@ async def test_command_starts_a_rotation_immediately_and_undo_ends_it(world: Wor
     assert not any("facilitator" in post.casefold() for post in (await world.advance(days=30)).posts)
 
 
-@pytest.mark.small
 async def test_form_starts_a_rotation_as_it_is_and_offers_to_start_today(world: World) -> None:
     ana, *_ = await create_group(world)
     form = await ana.open_form("/rotation create")
@@ -53,7 +52,6 @@ async def test_form_starts_a_rotation_as_it_is_and_offers_to_start_today(world: 
     assert list_handovers(await ana.click("Start today"))
 
 
-@pytest.mark.small
 @pytest.mark.parametrize(
     ("schedule", "days"),
     [
@@ -73,7 +71,6 @@ async def test_first_turn_starts_now_unless_it_is_near_or_given(world: World, sc
     assert f"Scribe: {stored[0].holders[0].participant.name} (" in (await ana.send("/group show")).text
 
 
-@pytest.mark.small
 async def test_only_rotation_needs_no_id(world: World) -> None:
     people, _ = await start_rotation(world)
     for line in ('edit every:"every friday"', "remove @ben", "add @ben", "sync", "end"):
@@ -280,7 +277,6 @@ async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None
     assert (await third.send('/poll open "And me?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
 
 
-@pytest.mark.small
 async def test_assigning_oneself_counts_as_accepting_and_can_be_undone(world: World) -> None:
     people, (first, second, *_) = await start_rotation(world)
     await people["zed"].send("/rotation assign T-1 me")
@@ -289,7 +285,6 @@ async def test_assigning_oneself_counts_as_accepting_and_can_be_undone(world: Wo
     assert (await list_turn_holders(world))[0] == first.name
 
 
-@pytest.mark.small
 async def test_member_who_tries_to_skip_a_turn_can_decline_it(world: World) -> None:
     _, (first, *_) = await start_rotation(world)
     assert (await first.send("/rotation skip", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED

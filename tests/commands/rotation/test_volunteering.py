@@ -19,8 +19,6 @@ from tests.support.scenarios.rotations import (
     start_rotation,
 )
 
-pytestmark = pytest.mark.small
-
 
 async def test_volunteer_moves_their_turn_earlier_until_it_is_taken_back(
     world: World, snapshot: SnapshotAssertion

@@ -26,6 +26,7 @@ async def test_help_gives_examples_that_the_reader_may_run(world: World, snapsho
             await reader.send(example.replace("Any topics", f"Topics for {reader.name}"))  # Not a duplicate.
 
 
+@pytest.mark.all_modules
 async def test_help_all_lists_what_the_reader_may_use(world: World) -> None:
     ana, ben = world.get_actors("ana", "ben")
     await ana.send('/group create "Tea" rules:balanced')
@@ -54,6 +55,7 @@ async def test_help_all_lists_what_the_reader_may_use(world: World) -> None:
         ("meeting", "/help agenda"),
     ],
 )
+@pytest.mark.all_modules
 async def test_help_explains_terms_of_the_field(world: World, topic: str, expected: str) -> None:
     response = await world.get_actor("ana").send(f"/help {topic}")
     assert expected in response.text
@@ -68,7 +70,6 @@ async def test_roles_can_be_given_by_their_names_in_the_field(world: World, word
     assert role in response.text.casefold()
 
 
-@pytest.mark.small
 async def test_help_omits_the_settings_of_modules_that_are_off(world: World) -> None:
     ana = world.get_actor("ana")
     await ana.send("/group create Tea")

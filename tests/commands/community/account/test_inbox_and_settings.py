@@ -52,6 +52,7 @@ async def test_inbox_offers_a_non_member_to_join_the_channels_group(world: World
 NOUNS = sorted({command.path.partition(" ")[0] for command in USER_COMMANDS})
 
 
+@pytest.mark.all_modules
 async def test_help_topic_is_short_and_has_an_example(world: World) -> None:
     for topic in (*NOUNS, *(term.translate_word("en") for term in HELP_TERMS)):
         response = await world.get_actor("ana").send(f"/help {topic}")

@@ -152,6 +152,7 @@ async def test_change_of_employer_or_region_is_saved_and_reported_until_resolved
     assert "The limit is" not in (await sec.send("/inbox")).text
 
 
+@pytest.mark.all_modules
 async def test_change_of_employer_is_reported_under_the_limit_of_an_election(world: World) -> None:
     ana, ben, chi = people = await import_electorate(world, "ben Bolt", "chi Acme")
     await ana.send(OPEN_ELECTION_LINE.replace("coordinator seats", "facilitator per_organisation:1 seats"))
@@ -164,6 +165,7 @@ async def test_change_of_employer_is_reported_under_the_limit_of_an_election(wor
 
 
 @pytest.mark.postgres
+@pytest.mark.all_modules
 async def test_election_and_vacancy_respect_overlapping_limits(world: World) -> None:
     sec, *_ = await create_group(world, name="Advisory group", members=ADVISERS)
     await sec.send('/group settings seats:"region North 1, organisation 1"')
@@ -185,6 +187,7 @@ async def test_election_and_vacancy_respect_overlapping_limits(world: World) -> 
     assert "offered to the runner-up, dan" in (await sec.send("/inbox")).text
 
 
+@pytest.mark.all_modules
 async def test_percentage_limit_in_an_election_does_not_grow_with_the_candidates(world: World) -> None:
     """30% of the group is one seat once both winners have joined. With all four candidates, it would be two."""
     sec, *_ = await create_group(world, name="Advisory group", members=ADVISERS)

@@ -10,8 +10,6 @@ from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, get_email_text
 
-pytestmark = pytest.mark.small
-
 
 async def test_channel_is_told_once_of_each_change(world: World) -> None:
     ana, *_ = await create_group(world)

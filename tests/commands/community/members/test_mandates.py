@@ -22,6 +22,7 @@ from tests.support.scenarios.offices import (
 )
 
 
+@pytest.mark.all_modules
 async def test_mandates_change_only_by_vote(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, fay, gus = steering_group
     await elect_gus(world, "coordinator")
@@ -41,6 +42,7 @@ async def test_mandates_change_only_by_vote(world: World, steering_group: list[A
 
 
 @pytest.mark.parametrize("role", ["coordinator", "facilitator", "member"])
+@pytest.mark.all_modules
 async def test_no_command_changes_an_elected_members_office(
     world: World, steering_group: list[Actor], role: str
 ) -> None:
@@ -64,6 +66,7 @@ async def test_no_command_changes_an_elected_members_office(
     assert await list_positions(world) == before
 
 
+@pytest.mark.all_modules
 async def test_mandate_ends_with_its_term_except_for_a_coordinator(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, *_ = people = steering_group
     for role, candidate, number in (("facilitator", ben, 2), ("coordinator", chi, 4)):
@@ -95,6 +98,7 @@ async def test_expired_appointments_end_except_the_callers(world: World, steerin
     assert await list_holders(world) == {"ana"}
 
 
+@pytest.mark.all_modules
 async def test_appointment_does_not_cheat_a_successor_of_their_term(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *others = steering_group
     await elect_gus(world, "facilitator")
@@ -106,6 +110,7 @@ async def test_appointment_does_not_cheat_a_successor_of_their_term(world: World
     await read_refusal(ana, "/member role @ben member")
 
 
+@pytest.mark.all_modules
 async def test_only_an_elected_coordinator_or_a_vote_adds_another(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, _, gus = steering_group
     await elect_gus(world, "coordinator")
@@ -130,6 +135,7 @@ async def test_only_an_elected_coordinator_or_a_vote_adds_another(world: World, 
     assert "ben was elected by the members" in await read_refusal(gus, "/member role @ben member")
 
 
+@pytest.mark.all_modules
 async def test_platform_role_appoints_no_coordinator_once_one_is_elected(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -160,6 +166,7 @@ async def test_coordinator_by_platform_role_can_be_recalled(world: World, steeri
     assert await list_holders(world) == {"ana", "chi"}
 
 
+@pytest.mark.all_modules
 async def test_old_invitation_cannot_appoint_a_coordinator_after_an_election(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -185,6 +192,7 @@ async def send_as_administrator(actor: Actor, line: str, *, expect: Expectation 
     return await actor.submit_request(request, expect=expect)
 
 
+@pytest.mark.all_modules
 async def test_administrator_can_appoint_a_coordinator_only_if_none_is_left(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -200,6 +208,7 @@ async def test_administrator_can_appoint_a_coordinator_only_if_none_is_left(
     await send_as_administrator(root, "/member role @ben coordinator")
 
 
+@pytest.mark.all_modules
 async def test_recalled_facilitator_can_only_return_by_vote(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, fay, gus = steering_group
     await elect_gus(world, "facilitator")
@@ -276,6 +285,7 @@ async def test_recalled_coordinator_cannot_become_acting_coordinator(world: Worl
     await ben.send("/member role @dan observer")
 
 
+@pytest.mark.all_modules
 async def test_only_an_elected_coordinator_can_close_a_group_that_has_one(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -291,6 +301,7 @@ async def test_only_an_elected_coordinator_can_close_a_group_that_has_one(
 
 
 @pytest.mark.parametrize("line", ["/member resign", "/member role @gus member"])
+@pytest.mark.all_modules
 async def test_resigning_keeps_the_membership(world: World, steering_group: list[Actor], line: str) -> None:
     ana, ben, *_, gus = steering_group
     await elect_gus(world, "facilitator")
@@ -302,6 +313,7 @@ async def test_resigning_keeps_the_membership(world: World, steering_group: list
     await ana.send("/member role @gus facilitator")
 
 
+@pytest.mark.all_modules
 async def test_last_coordinator_can_propose_a_successor(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, dan, eve, _, gus = steering_group
     await elect_gus(world, "coordinator")

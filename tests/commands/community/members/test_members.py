@@ -311,7 +311,6 @@ async def test_bot_cannot_be_added(world: World) -> None:
     assert "robot is a bot and cannot be a member." in format_response(rejected)
 
 
-@pytest.mark.small
 async def test_adding_a_member_again_corrects_their_affiliation_but_not_their_role(world: World) -> None:
     ana, *_ = await create_group(world)
     assert (await ana.send("/member add @ben affiliation:ACME")).text == "Updated: ben"
@@ -321,7 +320,6 @@ async def test_adding_a_member_again_corrects_their_affiliation_but_not_their_ro
         await ana.send(f"/member add {arguments} affiliation:Other", expect="refusal")
 
 
-@pytest.mark.small
 async def test_late_reinstatement_says_how_to_bring_a_member_back(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/member remove @ben "Has left."')

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.errors import ErrorCode
 from tests.support.database.verification import assert_verified
 from tests.support.harness import World
@@ -12,8 +10,6 @@ from tests.support.scenarios.new_groups import read_memberships
 from tests.support.scenarios.offices import read_reply
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site
-
-pytestmark = pytest.mark.small
 
 
 async def test_listed_name_is_corrected_and_restored(world: World) -> None:

@@ -9,8 +9,6 @@ from tests.support.chat.notation import format_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
-pytestmark = pytest.mark.small
-
 
 async def test_welcome_leads_its_message(world: World, snapshot: SnapshotAssertion) -> None:
     ana, *_ = await create_group(world)

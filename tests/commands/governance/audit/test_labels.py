@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.scenarios.web_members import create_web_group, submit_as_guest
 from tests.support.web.site import Site, fetch_page_as
 
 
-@pytest.mark.small
 async def test_record_and_its_dispute_are_not_called_a_poll_and_an_objection(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await publish_group(ana)
@@ -21,7 +18,6 @@ async def test_record_and_its_dispute_are_not_called_a_poll_and_an_objection(wor
         assert "Record disputed" in log
 
 
-@pytest.mark.small
 async def test_edit_of_a_draft_keeps_its_label_once_voting_starts(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll draft "Rent the hall?"')
@@ -30,7 +26,6 @@ async def test_edit_of_a_draft_keeps_its_label_once_voting_starts(world: World) 
     assert "Draft edited" in (await ana.send("/audit show")).text
 
 
-@pytest.mark.small
 async def test_comment_is_called_an_objection_only_after_its_escalation(site: Site) -> None:
     ana = await create_web_group(site)
     await ana.send('/consensus "Rent the hall?"')

@@ -42,6 +42,8 @@ from tests.support.snapshot import cached_setup
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
 
+pytestmark = pytest.mark.all_modules
+
 HISTORY = """
 ana: /group create Tea stakeholders:"government | business"
 ana: /member import @ana, government, coordinator | @ben, government, facilitator | @cleo, business | @dan, business

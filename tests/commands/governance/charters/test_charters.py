@@ -68,6 +68,7 @@ async def test_preset_names_are_matched_and_suggested(world: World) -> None:
     ]
 
 
+@pytest.mark.all_modules
 async def test_coordinator_chooses_the_charter_while_the_group_is_forming(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/charter show preset:roberts-two-thirds")
@@ -327,6 +328,7 @@ async def test_debian_charter_ranks_omitted_options_last_and_one_ballot_decides(
 # Changing the charter
 
 
+@pytest.mark.all_modules
 async def test_charter_change_needs_a_vote_after_the_first_poll(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await adopt_charter(ana, "roberts-two-thirds")

@@ -214,6 +214,7 @@ async def test_casting_vote_is_recorded_as_a_determined_outcome(world: World) ->
 
 
 @pytest.mark.postgres
+@pytest.mark.all_modules
 async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
     """One member can appeal from the chairs to the area director, the IESG and the IAB."""
     ana, ben, cleo, dan, eve = await create_determined_decision(world, IETF, "rough consensus")

@@ -34,6 +34,7 @@ async def test_one_command_sets_the_status_of_thirty_items(world: World) -> None
     assert "Implementation status: Referred\nTo the council" in (await ben.send("/poll P-1.3")).text
 
 
+@pytest.mark.all_modules
 async def test_one_form_sets_the_status_of_thirty_items(world: World) -> None:
     ana, *_ = await adopt_report(world, rejected_item="4")
     await ana.send("/poll P-1")

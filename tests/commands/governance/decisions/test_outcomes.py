@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import (
     GNSO,
@@ -213,6 +215,7 @@ async def test_charter_change_needs_no_determination(world: World) -> None:
     assert (await world.advance(days=28)).get_poll_outcome().startswith("Passed.")
 
 
+@pytest.mark.all_modules
 async def test_minutes_list_only_undisputed_records_as_decisions(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     await ana.send('/meet "Call" "in 1 hour"')

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view, render_notation
@@ -131,6 +132,7 @@ async def test_challenge_and_appeal_forms_have_the_expected_fields(world: World)
     assert await open_form(ben, "Set aside") == ["= Set aside", *reason_field, "> Set aside"]
 
 
+@pytest.mark.all_modules
 async def test_decision_forms_have_the_expected_fields(world: World) -> None:
     ana, ben, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": PRIVATE})
     for number, question in enumerate((PROPOSAL, "Adopt the second draft?"), 1):

@@ -18,6 +18,8 @@ from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds, send_batch
 from tests.support.snapshot import cached_setup
 
+pytestmark = pytest.mark.all_modules
+
 
 @cached_setup
 async def open_poll_with_all_questions(world: World) -> list[Actor]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view
@@ -21,6 +22,7 @@ async def open_comment_period(world: World) -> tuple[Actor, Actor, Actor]:
     return ana, ben, world.get_actor("zoe")
 
 
+@pytest.mark.all_modules
 async def test_comment_form_and_card_match_approved_views(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben, zoe = await open_comment_period(world)
     await ben.click("Comment", on="P-1", expect="prompt")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.blocks import Tone
 from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
@@ -19,6 +21,7 @@ def read_poll_card(world: World) -> str:
     return " ".join(render_notation(world.get_message("P-1")))
 
 
+@pytest.mark.all_modules
 async def test_next_call_is_blocked_until_every_comment_has_a_response(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
@@ -55,6 +58,7 @@ async def test_next_call_is_blocked_until_every_comment_has_a_response(world: Wo
     assert changed.count("In response to") == len(ACCEPTED_COMMENTS)
 
 
+@pytest.mark.all_modules
 async def test_identical_comments_share_one_response_and_abuse_can_be_hidden(world: World) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
@@ -76,6 +80,7 @@ async def test_identical_comments_share_one_response_and_abuse_can_be_hidden(wor
     assert (await ana.send("/objection show O-41")).text == "Hidden by ana: It insults somebody."
 
 
+@pytest.mark.all_modules
 async def test_sign_on_letter_lists_each_organization_once(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
@@ -112,6 +117,7 @@ async def test_sign_on_letter_lists_each_organization_once(world: World) -> None
     assert "Signed by 1 person." in read_poll_card(world)
 
 
+@pytest.mark.all_modules
 async def test_public_call_cannot_close_early_but_offers_the_form_to_cancel(world: World) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
@@ -121,6 +127,7 @@ async def test_public_call_cannot_close_early_but_offers_the_form_to_cancel(worl
     assert isinstance(world.last_response, Form)
 
 
+@pytest.mark.all_modules
 async def test_form_for_signing_has_the_members_organization(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
