@@ -16,7 +16,7 @@ from bot.engine.dispatcher import Engine
 from bot.rendering.plain_text import render_plain_reply
 
 HISTORY_START: Final = datetime(2026, 8, 3, 9, tzinfo=UTC)
-NOTIFICATIONS_START: Final = datetime(2027, 1, 11, tzinfo=UTC)
+NOTIFICATIONS_START: Final = datetime(2027, 1, 11, 8, 30, tzinfo=UTC)
 """The time from which members get personal notifications.
 
 Those of the earlier months would take most of the time of seeding, and the panel shows only the latest messages.

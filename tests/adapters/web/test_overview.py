@@ -17,7 +17,7 @@ async def test_new_menu_begins_with_the_five_core_features(site: Site) -> None:
     ana = await sign_in_as(site, "ana")
     commands = re.findall(r'<li><a href="/harmattan/ask/([\w.]+)', (await ana.get("/harmattan")).text)
     assert commands[:5] == ["poll.open", "poll.open", "decision.record", "poll.open", "poll.open"]
-    assert commands[5:9] == ["action.add", "reminder.add", "rotation.create", "digest.schedule"]
+    assert commands[5:10] == ["poll.ask", "action.add", "reminder.add", "rotation.create", "digest.schedule"]
     assert 'id="new"' not in (await site.make_client().get("/harmattan")).text
 
 
