@@ -76,7 +76,7 @@ class MailingListPostBuilder(Generic[T]):
             link_text = Text("Read online: {link}", link=link)
             if is_call_to_vote:
                 link_text = Text(
-                    "To vote or object, members should use the separate email sent to their own address. {hint}",
+                    "To respond, members should use the separate email sent to their own address. {hint}",
                     hint=link_text,
                 )
             body = f"{body}\n\n{format_plain_text(link_text, content.locale)}"

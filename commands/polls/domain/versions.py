@@ -87,7 +87,7 @@ def compare_since(poll: Poll, changes: Iterable[PollChange]) -> tuple[Passage, .
 
 def supports_keeping_votes(poll: Poll) -> bool:
     """Return whether a vote can be confirmed after an edit. An edit destroys secret ballots."""
-    return not (poll.rules.is_secret or poll.is_open_call or poll.collects_answers or poll.item_count or poll.parent_id)
+    return not (poll.rules.is_secret or poll.is_open_call or poll.item_count or poll.parent_id)
 
 
 class Segment(NamedTuple):

@@ -47,7 +47,7 @@ def ask_question(ctx: Context, command: AskQuestion) -> Reply:
 def answer_question(ctx: Context, command: AnswerQuestion) -> Reply:
     """Post or replace the caller's answer."""
     poll = command.poll
-    if not poll.is_current_text(command.hash):
+    if command.hash not in ("", poll.current_text_digest):
         text = Text("The question now reads “{question}” Check your answer, and post it again.", question=poll.question)
         raise FormRequired(AnswerQuestion.path, {"hash": poll.current_text_digest}, errors=(FieldError("text", text),))
     return answers.render_receipt(casting.submit_vote(ctx, CastVote(poll=poll, choice=ANSWER, reason=command.text)))

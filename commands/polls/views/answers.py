@@ -1,8 +1,9 @@
-"""Questions that are answered in words. An answer is the reason on a ballot, and is always shown as a quotation."""
+"""Questions that are answered in words. An answer is the reason on a ballot."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -12,9 +13,10 @@ from bot.domain.polls.methods import ABSTAIN, ANSWER
 from bot.domain.polls.results import PollResult
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
-from bot.i18n import Bold, LazyText, Plural, Quoted, ShortDateTime, ShortDay, Text, TextArg, join_and, to_text
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, TextArg, join_and, to_text
 from bot.rendering.phrases import (
     format_name_or_placeholder,
+    format_text_or_erased_placeholder,
     join_facts,
     join_lines,
     join_sentences,
@@ -28,23 +30,25 @@ from commands.polls.domain.details import PollDetails
 from commands.polls.domain.votes import VoteCast, VoteReceipt, VoteWithdrawn
 from commands.polls.views import labels
 from commands.polls.views.drafts import format_opening
-from commands.polls.views.vote_controls import render_text
+from commands.polls.views.vote_controls import MAX_INLINE_TEXT_LENGTH, render_text
 from storage.polls.ballots import NamedVote
-from storage.polls.states import PollStatus
+from storage.polls.states import PollChangeKind, PollStatus
 
 ANSWERS_PER_CARD = 8
 MAX_EXCERPT_LENGTH = 200
 """The most characters of an answer that the card shows."""
 MAX_AUTHORS_NAMED = 5
+_MAX_CARD_TEXT_LENGTH = 3200
+"""What members' texts may use of the 4,000 characters in a Discord message."""
+_DOUBLE_LENGTH_CHARACTER = re.compile(r"[^\w ]|[_\U00010000-\U0010ffff]")
+"""A character that a platform may escape, or count twice."""
 
 
 def render_card_body(details: PollDetails) -> list[Part]:
     """Render the latest answers to an open or closed question, in the order in which they were given."""
     poll = details.poll
-    shown = details.latest_answers[::-1]
-    excerpts = [
-        vote._replace(reason=truncate_text(" ".join(vote.reason.split()), MAX_EXCERPT_LENGTH)) for vote in shown
-    ]
+    excerpts = [*_list_excerpts(details)][::-1]
+    shown = details.latest_answers[: len(excerpts)]
     count = count_answers(details.result)
     is_cut = count > len(shown) or any(len(vote.reason) > MAX_EXCERPT_LENGTH for vote in shown)
     show = labels.make_details_button(poll)
@@ -57,6 +61,18 @@ def render_card_body(details: PollDetails) -> list[Part]:
         ),
         _render_footer(details),
     ]
+
+
+def _list_excerpts(details: PollDetails) -> Iterator[NamedVote]:
+    """Yield the beginning of the latest answer, and of as many earlier ones as fit into one message."""
+    poll = details.poll
+    text = poll.question + poll.text[:MAX_INLINE_TEXT_LENGTH] + poll.link + details.proposer_name
+    for index, vote in enumerate(details.latest_answers):
+        excerpt = truncate_text(" ".join(vote.reason.split()), MAX_EXCERPT_LENGTH)
+        text += f"{vote.name}{vote.stakeholder}{excerpt}"
+        if index and len(text) + len(_DOUBLE_LENGTH_CHARACTER.findall(text)) > _MAX_CARD_TEXT_LENGTH:
+            return
+        yield vote._replace(reason=excerpt)
 
 
 def render_details(
@@ -87,7 +103,8 @@ def _format_answer(vote: NamedVote) -> LazyText:
     name = to_text(Bold(format_name_or_placeholder(vote.name)))
     stakeholders = [labels.format_stakeholder(capitalize_first(vote.stakeholder))] if vote.stakeholder else []
     return join_lines(
-        join_facts([name, *stakeholders]), Quoted(vote.reason) if vote.reason else Text("This answer was deleted.")
+        join_facts([name, *stakeholders]),
+        format_text_or_erased_placeholder(vote.reason) if vote.reason else Text("This answer was deleted."),
     )
 
 
@@ -112,7 +129,11 @@ def _render_footer(details: PollDetails) -> Footnote:
             else Text("Closed {day}.", day=ShortDay(poll.ended_at))
         )
     schedule = Text("Repeats {recurrence}.", recurrence=details.schedule) if details.schedule else None
-    text = join_sentences(turnout if details.result else None, status, format_asker(details.proposer_name), schedule)
+    is_edited = any(change.kind is PollChangeKind.AMENDED for change in details.changes)
+    edited = Text("Edited after the first answer.") if is_edited else None
+    text = join_sentences(
+        turnout if details.result else None, status, format_asker(details.proposer_name), edited, schedule
+    )
     return Footnote(text, poll.short_id, None if details.has_ended else Tone.OPEN)
 
 

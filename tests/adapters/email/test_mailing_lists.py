@@ -140,3 +140,34 @@ async def test_new_year_causes_no_empty_digest_in_a_private_group(pooled_databas
         await add_mailing_list(mailing_list, ana)
         await world.advance(days=40)
         assert [post["Subject"] for post in mailing_list.archive] == ["Request to post to this mailing list"]
+
+
+async def test_reply_to_a_question_is_offered_as_an_answer_and_never_published(pooled_database_url: str) -> None:
+    async with open_reply_mailbox(pooled_database_url) as mailbox:
+        mailing_list, site = FakeMailingList(mailbox), mailbox.site
+        ana = await create_web_group(site)
+        await add_mailing_list(mailing_list, ana)
+        await send_invitations(site, ana)
+        await ana.send('/ask "Who can review?"')
+        question = await mailing_list.wait_for_post(2)
+        assert "vote" not in get_email_text(question).lower()
+        await mailing_list.send_post(ZOE, "Zanzibar is mine.", question)
+        answer = "I know Zanzibar." * 100
+        await mailing_list.send_post(f"Kaja Petersen <{KAJA}>", answer, question)
+        prompt = await mailbox.wait_for_email()
+        await mailbox.wait_for_mailbox()
+        assert "Zanzibar" not in (await ana.send("/poll P-1")).text
+
+        kaja = site.make_client()
+        form = await kaja.get(get_email_link(prompt))
+        assert f"{answer}</textarea>" in form.text
+        await kaja.click("Post answer", form, **{"f-text": answer})
+        await ana.send('/poll edit P-1 "Who will review?"')
+        assert "Zanzibar" in (await ana.send("/poll P-1")).text
+        await site.world.advance(days=15)
+        assert "Who can review?" in (await site.make_client().get("/harmattan/P-1")).text
+        for path in ("P-1", "P-1/comments", "audit.json"):
+            assert "Zanzibar" not in (await site.make_client().get(f"/harmattan/{path}")).text
+        assert not any(
+            "Zanzibar" in get_email_text(post) for post in mailing_list.archive if "Convenor" in post["From"]
+        )

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
 
-from adapters.discord.rendering import render_card
+from adapters.discord.command_mentions import NO_COMMAND_MENTIONS
+from adapters.discord.rendering import render_card, render_reply
+from adapters.slack.pagination import get_reply_page_with_buttons
 from adapters.slack.rendering import render_message
-from bot.contracts.interactions import Form
+from bot.contracts.interactions import Form, Reply
 from storage.polls import polls
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
@@ -42,7 +45,7 @@ async def test_answering_again_edits_the_text_even_if_the_question_changes(world
     assert form.get_value("text") == "Chapter 2"
     await ben.send('/poll edit P-1 "Who will pay?" confirmed:yes')
     await cleo.submit_form(form, text="Chapter 3", expect="any")
-    assert "Chapter" not in read_card(world)
+    assert "Chapter 2" in read_card(world)
     again = world.last_response
     assert isinstance(again, Form)
     assert again.get_value("text") == "Chapter 3"
@@ -76,6 +79,10 @@ async def test_question_is_not_a_vote(members: list[Actor]) -> None:
         '/vote P-1 answer reason:"I resign" for:@dan',
         '/vote P-1 abstain reason:"Unseen"',
         "/vote P-1 answer",
+        '/object P-1 "Too vague"',
+        '/comment P-1 "I can"',
+        "/poll edit P-1 quorum:2",
+        '/poll "Why?" like:P-1 binding:yes',
         *(f'/poll "Why?" method:answers {setting}' for setting in ("secret", "draft:yes", "binding:yes", "quorum:2")),
     ):
         await members[0].send(line, expect="refusal")
@@ -92,15 +99,48 @@ async def test_repeating_question_is_asked_at_once_and_undone_as_a_whole(world: 
     assert not await world.read_db(lambda tx: polls.list_unfinished(tx, 1))
 
 
-async def test_long_hostile_answers_fit_one_card_and_ping_nobody(world: World) -> None:
-    actors = await create_group(world, members={f"member{number}": "government" for number in range(10)})
-    await actors[0].send(f'/ask "{"Why " * 74}?"')
-    for actor in actors:
-        await actor.send(f'/answer P-1 "<!channel> @everyone {"*_" * 200}"')
-    card = world.get_message("Read all 10")
-    slack = render_message(card.blocks, card.locale)
-    assert slack.fits_without_truncation
-    assert "<!channel>" not in str(slack.blocks)
-    discord = render_card(card, 5)
-    assert len(discord.pages) == 1
-    assert not discord.allowed_mentions.everyone
+async def test_last_minute_edit_keeps_the_answers_and_tells_their_authors(world: World, members: list[Actor]) -> None:
+    ana, ben, *_ = members
+    await world.advance(days=6, hours=23)
+    assert "answers are kept" in (await ben.send('/poll edit P-1 "Who will pay?"')).text
+    await ben.send("/poll close P-1")
+    later = await world.advance(days=4)
+    assert re.search("Who will pay.*edited.*Details", str(later.list_dms("cleo")))
+    assert not later.list_dms("dan")
+    assert "Chapter 2" in read_card(world)
+    assert "Edited after the first answer" in read_card(world)
+    assert "intact" in (await ana.send("/audit verify")).text
+
+
+async def test_hundred_hostile_answers_fit_one_card_and_can_all_be_read(world: World) -> None:
+    (ana,) = await create_group(world, members={"ana": ""})
+    await ana.send(f'/ask "Why{"*_" * 145}?"')
+    fillers = ("*_", "&", "😀", "<@1>", "a\n", "||`", "http://a.example ", "@here", "[a](b)", "word ")
+    for number in range(100):
+        actor = world.get_actor(f"m{'_' * 60}{number}")
+        await actor.send("/join government")
+        text = f"<!channel> @everyone {fillers[number // 10] * 2000}"[:1990]
+        await actor.send(f'/answer P-1 "{text} end{number}"')
+        if number % 10 == 9:
+            card = world.get_message(f"Read all {number + 1}")
+            slack = render_message(card.blocks, card.locale)
+            assert slack.fits_without_truncation
+            assert "<!channel>" not in str(slack.blocks)
+            discord = render_card(card, 5)
+            assert len(discord.pages) == 1
+            assert not discord.allowed_mentions.everyone
+            assert not discord.allowed_mentions.users
+
+    on_slack = on_discord = ""
+    for page in range(34):
+        await (ana.click("Next") if page else ana.send("/poll P-1"))
+        reply = world.last_response
+        assert isinstance(reply, Reply)
+        on_discord += str(render_reply(reply, NO_COMMAND_MENTIONS).pages)
+        for part in range(1, 5):
+            slack = render_message(get_reply_page_with_buttons(reply.blocks, reply.locale, "key", part), reply.locale)
+            assert slack.fits_without_truncation
+            on_slack += str(slack.blocks)
+    assert "<!channel>" not in on_slack
+    for shown in (on_slack, on_discord):
+        assert len(set(re.findall(r"end\d+", shown))) == 100
