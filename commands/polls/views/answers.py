@@ -38,6 +38,8 @@ ANSWERS_PER_CARD = 8
 MAX_EXCERPT_LENGTH = 200
 """The most characters of an answer that the card shows."""
 MAX_AUTHORS_NAMED = 5
+_MAX_ANSWERS_PER_PAGE = 20
+_MAX_PAGE_LENGTH = 5000
 _MAX_CARD_TEXT_LENGTH = 3200
 """What members' texts may use of the 4,000 characters in a Discord message."""
 _DOUBLE_LENGTH_CHARACTER = re.compile(r"[^\w ]|[_\U00010000-\U0010ffff]")
@@ -70,9 +72,24 @@ def _list_excerpts(details: PollDetails) -> Iterator[NamedVote]:
     for index, vote in enumerate(details.latest_answers):
         excerpt = truncate_text(" ".join(vote.reason.split()), MAX_EXCERPT_LENGTH)
         text += f"{vote.name}{vote.stakeholder}{excerpt}"
-        if index and len(text) + len(_DOUBLE_LENGTH_CHARACTER.findall(text)) > _MAX_CARD_TEXT_LENGTH:
+        if index and _estimate_length(text) > _MAX_CARD_TEXT_LENGTH:
             return
         yield vote._replace(reason=excerpt)
+
+
+def _estimate_length(text: str) -> int:
+    return len(text) + len(_DOUBLE_LENGTH_CHARACTER.findall(text))
+
+
+def split_into_pages(votes: Iterable[NamedVote]) -> list[list[NamedVote]]:
+    """Divide answers among the pages of **Details**, of which there is at least one."""
+    pages: list[list[NamedVote]] = [[]]
+    for vote in votes:
+        text = "".join(answer.reason for answer in (*pages[-1], vote))
+        if len(pages[-1]) == _MAX_ANSWERS_PER_PAGE or _estimate_length(text) > _MAX_PAGE_LENGTH:
+            pages.append([])
+        pages[-1].append(vote)
+    return pages
 
 
 def render_details(

@@ -9,7 +9,7 @@ from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
-from bot.i18n import Code, Plural, ShortDateTime, ShortDay, Text
+from bot.i18n import Code, Plural, ShortDateTime, Text
 from bot.rendering.phrases import ensure_full_stop, join_sentences
 from commands.polls.commands.closing import CancelPoll, ReopenPoll
 from commands.polls.domain.changes import (
@@ -74,8 +74,6 @@ def render_poll_reopened(poll: Poll) -> Reply:
 def render_voting_resumed(poll: Poll) -> Reply:
     """Confirm that a closed poll is open again, and say until when."""
     text = Text("All votes were kept. Voting is open until {closes}.", closes=ShortDateTime(poll.closes_at))
-    if poll.collects_answers:
-        text = Text("Answers close on {day}.", day=ShortDay(poll.closes_at))
     return Reply.from_text(join_sentences(Text("Poll reopened."), text))
 
 

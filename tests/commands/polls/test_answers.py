@@ -132,12 +132,12 @@ async def test_hundred_hostile_answers_fit_one_card_and_can_all_be_read(world: W
             assert not discord.allowed_mentions.users
 
     on_slack = on_discord = ""
-    for page in range(34):
-        await (ana.click("Next") if page else ana.send("/poll P-1"))
+    while "end99" not in on_slack:
+        await (ana.click("Next") if on_slack else ana.send("/poll P-1"))
         reply = world.last_response
         assert isinstance(reply, Reply)
         on_discord += str(render_reply(reply, NO_COMMAND_MENTIONS).pages)
-        for part in range(1, 5):
+        for part in (1, 2, 3):
             slack = render_message(get_reply_page_with_buttons(reply.blocks, reply.locale, "key", part), reply.locale)
             assert slack.fits_without_truncation
             on_slack += str(slack.blocks)
