@@ -9,6 +9,7 @@ from enum import StrEnum
 from html import escape, unescape
 from itertools import groupby
 
+from adapters.web.views.layout import ICON_SVG
 from bot.frozen import frozen
 from scripts.docs.pictures.terminal import PICTURES_DIR
 
@@ -77,13 +78,10 @@ class ChatCanvas:
             self._draw_author()
 
     def _draw_author(self) -> None:
-        middle = PADDING + AVATAR_SIZE // 2
+        icon = re.sub(r'rx="\d+"', f'rx="{self._theme.avatar_radius}"', ICON_SVG.decode())
         self._parts.append(
-            f'<rect x="{PADDING}" y="{PADDING}" width="{AVATAR_SIZE}" height="{AVATAR_SIZE}"'
-            f' rx="{self._theme.avatar_radius}"'
-            ' fill="#00593c"/>'
+            icon.replace("<svg", f'<svg x="{PADDING}" y="{PADDING}" width="{AVATAR_SIZE}" height="{AVATAR_SIZE}"')
         )
-        self._draw_text(middle, middle + 7, "C", 'text-anchor="middle" font-size="19" font-weight="700" fill="#fff"')
         self._left += AVATAR_SIZE + 12
         self._draw_text(
             self._left,
