@@ -11,8 +11,8 @@ from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Part, Status
 from bot.contracts.interactions import Reply
 from bot.framework.calls import SELECTED, button_for, page_button_for, select_for, undo_buttons_for, unparsed
 from bot.framework.payloads import PayloadTooLongError, encode_payload
-from bot.i18n import Bold, Code, LazyText, Plural, ShortDay, Text, TextArg
-from bot.rendering.phrases import join_lines, join_with_overflow_count
+from bot.i18n import Bold, Code, LazyText, Plural, ShortDay, Symbol, Text, TextArg
+from bot.rendering.phrases import join_with_overflow_count
 from commands.action_items.commands import (
     AddActionItem,
     CompleteActionItem,
@@ -26,6 +26,8 @@ from commands.action_items.views import cards
 from storage.action_items import ActionItem
 
 _MAX_NAMES_IN_ROW = 3
+_ROW_BREAK = Symbol(" · ", "\n")
+"""Plain text has no bold title to show where a row begins, so it keeps each row on one line."""
 _TITLES = {
     ListFilter.OVERDUE: Text("Overdue action items"),
     ListFilter.DONE: Text("Completed action items"),
@@ -92,7 +94,7 @@ def _format_row(item: ActionItem, access: Access, now: datetime) -> LazyText:
         facts = Text("{assignees} · was due {due}", assignees=facts, due=item.due)
     elif item.ended_at or item.due_at:
         facts = Text("{label} · {text}", label=facts, text=ShortDay(item.ended_at) if item.ended_at else item.due)
-    return join_lines(title, Text("{label} · {text}", label=facts, text=item.short_id))
+    return Text("{title}{separator}{facts} · {id}", title=title, separator=_ROW_BREAK, facts=facts, id=item.short_id)
 
 
 def _make_row_button(item: ActionItem, access: Access, query: ListQuery, who: str | None) -> Button:

@@ -8,8 +8,11 @@ import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from adapters.console.users import make_console_account
+from adapters.discord.markup import DiscordMarkup
+from adapters.slack.markup import SlackMarkup
 from bot.addresses import ChannelRef
-from bot.contracts.interactions import Request, RequestSource
+from bot.contracts.interactions import Reply, Request, RequestSource
+from bot.rendering.plain_text import render_plain_text
 from tests.support.chat.notation import format_view
 from tests.support.harness import InteractionResult, World
 from tests.support.scenarios.groups import create_group
@@ -54,7 +57,7 @@ async def test_page_is_kept_until_it_is_empty(world: World) -> None:
     for number in range(10):
         await ana.send(f'/action add "Task {number}" workstream:web')
     await ana.send('/action add "Print"')
-    assert "10 open action items" in (await ana.send("/action list who:me workstream:web")).text
+    assert "10 open action items" in (await ana.send("/action list mine workstream:web")).text
     assert list_numbers(await ana.click("Next")) == [9, 10]
     assert list_numbers(await ana.click("Mark as done")) == [10]
     assert list_numbers(await ana.click("Mark as done")) == [*range(1, 9)]
@@ -92,3 +95,13 @@ async def test_request_from_a_page_cannot_ask_for_the_list(world: World) -> None
         arguments={"action": "A-1", "page": "1"},
     )
     assert "Publish" not in format_view(await world.dispatch(request, expect="success"))
+
+
+async def test_rows_have_two_lines_in_slack_and_discord(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/action add "Write"')
+    await ana.send("/action list")
+    reply = world.last_response
+    assert isinstance(reply, Reply)
+    for markup in (SlackMarkup(), DiscordMarkup()):
+        assert "Write*\nYou · A" in render_plain_text(reply.blocks, reply.locale, markup=markup).replace("**", "*")
