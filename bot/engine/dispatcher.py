@@ -31,7 +31,8 @@ from bot.engine.entity_finder import (
     find_lookup_for_omitted_id,
     get_lookups_for_titles,
     infer_omitted_entity_id,
-    replace_titles,
+    list_commands_for_title,
+    resolve_titles,
 )
 from bot.engine.execution import CommandExecutor, CommandStepRunner, execute_idempotently, get_lane, sync_membership
 from bot.engine.forms import can_ask_in_form
@@ -184,10 +185,29 @@ class Engine(Generic[T]):
             else:
                 prepared = await asyncio.to_thread(self.parser.parse, request)
         except UnknownNameError as error:
-            raise await self._suggest_commands(request, error) from None
+            prepared = await self._find_command_by_title(request, error)
         if path == SHOW_MORE_PATH and not prepared.signature.command.read_only:
             raise drafts.draft_expired_error(path)
         return replace(prepared, is_form_requested=True) if path == EDIT_DRAFT_PATH else prepared
+
+    async def _find_command_by_title(self, request: Request, unknown: UnknownNameError) -> PreparedCommand[T]:
+        """Return the command of a line in which only a title tells the noun.
+
+        Raises:
+            CommandError: The line means no command, or several. The error offers what may be meant.
+        """
+        make_context = partial(self.make_context, request=request, arguments={})
+        commands = await self.store.read(
+            lambda tx: list_commands_for_title(make_context(tx), self.parser, unknown.line)
+        )
+        if not commands:
+            raise await self._suggest_commands(request, unknown) from None
+        first, *others = commands.values()
+        if others:
+            raise await self.store.write(
+                lambda tx: prompts.offer_commands(make_context(tx), commands), lane=get_lane(first)
+            )
+        return first
 
     async def resolve_entity_ids(self, prepared: PreparedCommand[T]) -> PreparedCommand[T]:
         """Step 2: supply an id that was omitted or given as a title, or list the candidates for it.
@@ -197,10 +217,9 @@ class Engine(Generic[T]):
         """
         reading = prepared.title_reading or prepared
         if lookups := get_lookups_for_titles(self.registry, reading):
-            titled = await self.store.read(
-                lambda tx: replace_titles(self._make_prompt_context(tx, reading), reading, lookups)
+            prepared = await self.store.read(
+                lambda tx: resolve_titles(self._make_prompt_context(tx, reading), prepared, lookups)
             )
-            prepared = titled or prepared
         lookup = find_lookup_for_omitted_id(self.registry, prepared)
         if lookup is None or prepared.entity_candidates:
             return prepared

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import unicodedata
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from itertools import islice
 
 from bot.contracts.interactions import RequestSource, Suggestion
 from bot.engine.forms import make_group_choice_form
@@ -12,18 +15,23 @@ from bot.engine.suggestions import list_allowed_suggestions
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.feature import EntityLookup, accept_all_entities, passes_guard
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.framework.params import EntityParam
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.permissions import membership_required_error, require_permission
 from bot.framework.registry import Registry
-from bot.framework.signature import Param
+from bot.framework.signature import GROUP_PARAM, Param
 from bot.framework.visibility import is_entity_visible
 from bot.i18n import Code, Text
-from bot.parse.parser import PreparedCommand
-from bot.parse.tokenizer import SHORT_ID_PATTERN
+from bot.ids import EntityTitle
+from bot.parse.binder import QUESTION_MARKS
+from bot.parse.parser import CommandParser, PreparedCommand
+from bot.parse.tokenizer import SHORT_ID_PATTERN, is_quoted_text, join_tokens_as_typed, tokenize_line
 from bot.parse.values import convert_arguments
 from bot.ports.store import T
 from bot.rendering.phrases import join_lines
+
+_MAX_COMMANDS_PER_KIND = 5
 
 
 def get_lookups_for_titles(registry: Registry[T], prepared: PreparedCommand[T]) -> dict[str, EntityLookup[T]]:
@@ -35,51 +43,119 @@ def get_lookups_for_titles(registry: Registry[T], prepared: PreparedCommand[T]) 
         for param in prepared.signature.params
         if isinstance(param.type, EntityParam)
         and not param.type.bare
-        and (lookup := registry.entities[param.type.kind]).short_id_prefix
+        and (lookup := registry.entities[param.type.kind]).list_titles
         and (text := prepared.raw_arguments.get(param.name))
         and not (text.startswith(ENTITY_KEY_PREFIX) or SHORT_ID_PATTERN.fullmatch(text))
         and not (text.isdecimal() and f'"{text}"' not in prepared.request.line)
     }
 
 
-def replace_titles(
+def resolve_titles(
+    ctx: CommandContext[T], prepared: PreparedCommand[T], lookups: Mapping[str, EntityLookup[T]]
+) -> PreparedCommand[T]:
+    """Choose between a command and its `title_reading`, and replace titles with short ids."""
+    reading = prepared.title_reading or prepared
+    try:
+        require_permission(ctx, reading.signature, reading.raw_arguments)
+    except CommandError:  # A later step refuses, and must do so in the same way whether or not the title exists.
+        return prepared
+    if prepared.title_reading and prepared.handler.is_implied_target:
+        is_question = any(reading.raw_arguments[name].endswith(QUESTION_MARKS) for name in lookups)
+        fits_as_title = _fits_any_entity(ctx, reading)
+        fits_as_text = _fits_any_entity(ctx, prepared)
+        if fits_as_text and not (fits_as_title or is_question):
+            return prepared  # `agenda add "Budget"` is complete, even if a meeting has that title.
+        if fits_as_title and not fits_as_text:
+            prepared = reading  # In `vote "Mistyped?" yes`, the vote must not become a reason that others can read.
+    return _replace_titles(ctx, reading, lookups) or prepared
+
+
+def _fits_any_entity(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
+    """Return whether some entity suits a command's other arguments, as a poll that offers "Rome" does."""
+    param = prepared.signature.entity_param
+    if param is None or prepared.unbound_words or set(prepared.missing_param_names) - {param.name}:
+        return False
+    attempt = replace(ctx, request=replace(ctx.request, arguments=prepared.raw_arguments))
+    return bool(list_allowed_suggestions(attempt, prepared.signature, param, ""))
+
+
+def _replace_titles(
     ctx: CommandContext[T], prepared: PreparedCommand[T], lookups: Mapping[str, EntityLookup[T]]
 ) -> PreparedCommand[T] | None:
-    """Replace titles with short ids. If several entities share a title, they become the candidates.
-
-    Returns:
-        The command, or None if no title matches anything that the caller may see.
-    """
-    try:
-        require_permission(ctx, prepared.signature, prepared.raw_arguments)
-    except CommandError:  # A later step refuses, and must do so in the same way whether or not the title exists.
-        return None
+    """Replace titles with short ids, or return None if none matches. Entities that share one become the candidates."""
     matches = {name: _list_by_title(ctx, lookup, prepared.raw_arguments[name]) for name, lookup in lookups.items()}
     if not any(matches.values()):
         return None
-    ids = {name: found[0].value for name, found in matches.items() if len(found) == 1}
+    ids = {name: found[0].short_id for name, found in matches.items() if len(found) == 1}
     ambiguous = [name for name, found in matches.items() if len(found) > 1]
     arguments = {**prepared.raw_arguments, **ids}
     errors = tuple(error for error in prepared.errors if not matches.get(error.field))  # A title can be long.
+    candidates = _label_titles(ctx, lookups[ambiguous[0]], matches[ambiguous[0]]) if ambiguous else ()
     return replace(
         prepared,
         raw_arguments=arguments,
         converted_values={**prepared.converted_values, **convert_arguments(prepared.signature, ids)[0]},
         errors=errors,
         missing_param_names=(*ambiguous, *prepared.missing_param_names),
-        entity_candidates=matches[ambiguous[0]] if ambiguous and not errors else (),
+        entity_candidates=() if errors else candidates,
+        text_reading=None,
     )
 
 
-def _list_by_title(ctx: CommandContext[T], lookup: EntityLookup[T], title: str) -> Sequence[Suggestion]:
-    """List the visible entities with a title, ignoring case. If some of them are open, list only those."""
+def _list_by_title(ctx: CommandContext[T], lookup: EntityLookup[T], title: str) -> Sequence[EntityTitle]:
+    """List as many visible entities with a title as fit into a menu. If some of them are open, list only those."""
+    if lookup.list_titles is None or ctx.group_or_none is None:
+        return ()
+    words = _normalize_title(title)
 
-    def has_title(entity: object) -> bool:
-        own_title = ctx.localize_optional(lookup.get_title(ctx, entity)) or ""
-        return own_title.casefold().split() == title.casefold().split() and is_entity_visible(ctx, lookup.kind, entity)
+    def is_visible(row: EntityTitle) -> bool:
+        try:
+            entity = lookup.get(ctx, row.short_id, is_key=False)
+        except CommandError:
+            return False
+        shown_title = ctx.localize_optional(lookup.get_title(ctx, entity)) or ""  # It may be withheld from outsiders.
+        return is_entity_visible(ctx, lookup.kind, entity) and _normalize_title(shown_title) == words
 
-    open_matches = lookup.suggest(ctx, title, lambda entity: lookup.is_open(entity) and has_title(entity))
-    return open_matches or lookup.suggest(ctx, title, has_title)
+    rows = [row for row in lookup.list_titles(ctx.tx, ctx.group.id) if _normalize_title(row.text) == words]
+    open_rows = (row for row in rows if row.is_open and is_visible(row))
+    return [*islice(open_rows, MAX_MENU_OPTIONS)] or [*islice(filter(is_visible, rows), MAX_MENU_OPTIONS)]
+
+
+def _normalize_title(title: str) -> list[str]:
+    """Return a title's words, without their case and the differences between keyboards."""
+    return unicodedata.normalize("NFKC", title).casefold().replace("’", "'").split()
+
+
+def _label_titles(ctx: CommandContext[T], lookup: EntityLookup[T], rows: Sequence[EntityTitle]) -> list[Suggestion]:
+    """Label and order entities that share a title as autocomplete does. Those that are too old for it come last."""
+    ids = {row.short_id for row in rows}
+    recent = lookup.suggest(ctx, "", lambda entity: lookup.format_id(entity) in ids)
+    older = (row for row in rows if all(row.short_id != suggestion.value for suggestion in recent))
+    return [*recent, *(Suggestion(row.short_id, Text("{id} {text}", id=row.short_id, text=row.text)) for row in older)]
+
+
+def list_commands_for_title(
+    ctx: CommandContext[T], parser: CommandParser[T], line: str
+) -> dict[str, PreparedCommand[T]]:
+    """Return what a line with a title but no noun can mean, by short id: `done "Book a room"` is `done A-1`.
+
+    Only commands that the caller has the permission for count, and open entities take precedence.
+    """
+    tokens = tokenize_line(line)
+    title = next((token for token in tokens if is_quoted_text([token])), None)
+    if title is None:
+        return {}
+    commands = {}
+    for lookup in ctx.registry.entities.values():
+        for row in _list_by_title(ctx, lookup, title.value)[:_MAX_COMMANDS_PER_KIND]:
+            with_id = [token._replace(raw=row.short_id) if token is title else token for token in tokens]
+            with suppress(CommandError):
+                prepared = parser.parse(replace(ctx.request, line=join_tokens_as_typed(with_id)))
+                require_permission(ctx, prepared.signature, prepared.raw_arguments)
+                if GROUP_PARAM not in prepared.raw_arguments:  # In another group, the id means something else.
+                    commands[row] = prepared
+    has_open = any(row.is_open for row in commands)
+    return {row.short_id: prepared for row, prepared in commands.items() if row.is_open == has_open}
 
 
 def find_lookup_for_omitted_id(registry: Registry[T], prepared: PreparedCommand[T]) -> EntityLookup[T] | None:

@@ -295,9 +295,12 @@ def offer_entities(
     error = reply.field_errors[0]
     param = prepared.signature.params_by_name[error.field]
     suggestions = list_allowed_suggestions(ctx, prepared.signature, param, "")[:_MAX_OFFERED_ENTITIES]
-    entities = {suggestion.value: lookup.get(ctx, suggestion.value, is_key=False) for suggestion in suggestions}
+    rows = lookup.list_titles(ctx.tx, ctx.group.id) if lookup.list_titles else ()
+    open_ids = {row.short_id for row in rows if row.is_open}
     titles = {
-        short_id: lookup.get_title(ctx, entity) for short_id, entity in entities.items() if lookup.is_open(entity)
+        suggestion.value: lookup.get_title(ctx, lookup.get(ctx, suggestion.value, is_key=False))
+        for suggestion in suggestions
+        if suggestion.value in open_ids
     }
     lines = {
         suggestion.value: suggestion.label for suggestion in suggestions if suggestion.value in titles or not titles
@@ -306,18 +309,34 @@ def offer_entities(
         lines = {short_id: Text("{title} {id}", title=Bold(title), id=short_id) for short_id, title in titles.items()}
 
     label = command.title or (Text("View") if command.read_only else Text("Select"))
+    # In `poll cancel "Wrong text"`, the text may be the reason. It is kept, but never used without a review.
+    editable = prepared.text_reading if param is prepared.signature.entity_param else prepared
     if command.confirm.question:  # As after any other click, the user sees the warning.
-        prepared = replace(prepared, is_unambiguous=False)
+        prepared = replace(editable or prepared, is_unambiguous=False)
         label = command.form.submit_label or label
-    draft = _save_draft(ctx, prepared)
+    # What matched nothing is not stored, because it may be a mistyped secret vote.
+    arguments = {name: value for name, value in prepared.raw_arguments.items() if name != param.name}
+    draft = _save_draft(ctx, replace(prepared, raw_arguments=arguments))
     lead = Text("These are open:") if titles else lookup.which_entity_question
     blocks: list[Block] = [Paragraph(join_sentences(error.text, lead if lines else None))]
     for short_id, line in lines.items():
         button = Button(label, CONTINUE_DRAFT_PATH, (*draft, (param.name, short_id)), screen_reader_context=line)
         blocks += Paragraph(line), ButtonRow([button], is_beside_text=True)
     list_button = lookup.make_list_button(ctx.group.id) if lookup.make_list_button else None
-    edit = None if param is prepared.signature.entity_param else Button(Text("Edit"), EDIT_DRAFT_PATH, draft)
+    edit = Button(Text("Edit"), EDIT_DRAFT_PATH, _save_draft(ctx, editable)) if editable else None
     return replace(reply, blocks=to_blocks([blocks, ButtonRow([list_button, edit])]))
+
+
+def offer_commands(ctx: CommandContext[T], commands: Mapping[str, PreparedCommand[T]]) -> CommandError:
+    """Make the error that asks which of several commands is meant. They are keyed by their entities' short ids."""
+    buttons = []
+    for short_id, prepared in commands.items():
+        command = prepared.signature.command
+        label = Text("{id} {text}", id=short_id, text=command.title or command.description)
+        # As after any other click, the user sees the warning.
+        reviewed = replace(prepared, is_unambiguous=False) if command.confirm.question or prepared.errors else prepared
+        buttons.append(Button(label, CONTINUE_DRAFT_PATH, _save_draft(ctx, reviewed)))
+    return CommandError(Text("Which one do you mean?"), ErrorCode.INCOMPLETE, buttons=tuple(buttons))
 
 
 def offer_corrected_line(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Button | None:

@@ -80,6 +80,8 @@ class PreparedCommand(Generic[T]):
     """The same command for further ids: `action done A-1 A-2`."""
     title_reading: PreparedCommand[T] | None = None
     """What the line means instead if its first quoted text is an entity's title: `vote "Lunch?" yes`."""
+    text_reading: PreparedCommand[T] | None = None
+    """What the line may mean instead if its title matches nothing: `poll cancel "Posted by mistake"`."""
 
     @property
     def needs_form(self) -> bool:
@@ -214,15 +216,13 @@ def _choose_reading(plain: PreparedCommand[T], titled: PreparedCommand[T]) -> Pr
     if plain.unbound_words and not (titled.unbound_words or has_secret_params(plain.signature)):
         return titled
     if plain.handler.is_implied_target:
-        # `agenda add "Budget"` is complete, even if a meeting has that title.
-        takes_required_text = set(titled.missing_param_names) - set(plain.missing_param_names)
-        return plain if takes_required_text else replace(plain, title_reading=titled)
+        return replace(plain, title_reading=titled)
     has_other_use = not plain.is_unambiguous or any(
         param.required or param.is_recognizable_by_syntax
         for param in plain.signature.params
         if plain.raw_arguments.get(param.name) not in (None, titled.raw_arguments.get(param.name))
     )
-    return replace(plain, title_reading=titled) if has_other_use else titled
+    return replace(plain, title_reading=titled) if has_other_use else replace(titled, text_reading=plain)
 
 
 def prepare_command(request: Request, handler: Handler[T], raw_arguments: Mapping[str, str]) -> PreparedCommand[T]:

@@ -24,6 +24,7 @@ from commands.rotation.selectors import entities
 from commands.rotation.services import platform_role
 from storage.rotation import rotations
 from storage.rotation import turns as stored_turns
+from storage.rotation.turns import list_turn_titles
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -42,7 +43,7 @@ feature = Feature[UnitOfWork](
             entities.get_rotation,
             entities.suggest_rotations,
             short_id_prefix="R",
-            is_open=lambda rotation: not rotation.has_ended,
+            list_titles=entities.list_rotation_titles,
             make_list_button=partial(button_for, Text("All rotations"), ShowRotation),
             get_title=lambda ctx, rotation: rotation.role,
             which_entity_question=Text("Which rotation do you mean?"),
@@ -52,6 +53,7 @@ feature = Feature[UnitOfWork](
             entities.get_turn,
             entities.suggest_turns,
             short_id_prefix="T",
+            list_titles=list_turn_titles,
             get_title=lambda ctx, turn: turn.rotation.role,
             which_entity_question=Text("Which rotation turn do you mean?"),
             needs_label_if_implied=True,

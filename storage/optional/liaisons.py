@@ -16,13 +16,14 @@ from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.domain.members import GroupProfile, GroupStatus
 from bot.frozen import frozen
-from bot.ids import ParticipantNumber, PersonId
+from bot.ids import EntityTitle, ParticipantNumber, PersonId
 from storage.db.base import (
     EPOCH,
     Model,
     RetainedText,
     datetime_column,
     enum_column,
+    format_short_id,
     get_relationship,
     get_table,
     participant_key,
@@ -402,3 +403,14 @@ get_table(LiaisonRequest).info["export_condition"] = _select_exported_requests
 
 RECORD_QUERIES = (select_records(col(LiaisonSide.group_id)),)
 """The requests and offers that a group has sent or received."""
+
+
+def list_titles(session: Session, group_id: int) -> list[EntityTitle]:
+    """List the texts of all of a group's requests, newest first."""
+    query = select(LiaisonSide.number, LiaisonRequest.text, LiaisonSide.is_open).where(
+        LiaisonSide.group_id == group_id, LiaisonSide.request_id == LiaisonRequest.id
+    )
+    return [
+        EntityTitle(format_short_id("Q", number), text, is_open)
+        for number, text, is_open in session.exec(query.order_by(col(LiaisonSide.number).desc()))
+    ]

@@ -15,12 +15,13 @@ from sqlmodel import Field, Relationship, col, select
 from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.i18n import Text
-from bot.ids import ParticipantNumber, PersonId
+from bot.ids import EntityTitle, ParticipantNumber, PersonId
 from storage.db.base import (
     Model,
     RetainedText,
     datetime_column,
     enum_column,
+    format_short_id,
     make_in_condition,
     participant_key,
     participant_relationship,
@@ -418,3 +419,14 @@ def cancel_swap_requests(session: Session, turn_id: int) -> None:
     session.exec(
         sa.update(Turn).where(involved).values(swap_requester_number=None, swap_partner_number=None, swap_turn_id=None)
     )
+
+
+def list_turn_titles(session: Session, group_id: int) -> list[EntityTitle]:
+    """List a group's turns by their roles, newest first."""
+    query = select(Turn.number, Rotation.role, _IS_UNFINISHED).where(
+        Turn.group_id == group_id, Turn.rotation_id == Rotation.id
+    )
+    return [
+        EntityTitle(format_short_id("T", number), text, is_open)
+        for number, text, is_open in session.exec(query.order_by(col(Turn.number).desc()))
+    ]

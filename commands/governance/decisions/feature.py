@@ -65,6 +65,7 @@ feature = Feature[UnitOfWork](
             entities.suggest_decisions,
             short_id_prefix="D",
             make_list_button=partial(button_for, Text("All decisions"), ListDecisions),
+            list_titles=decisions.list_titles,
             get_title=lambda ctx, decision: decision.poll.question,
             related_details={"poll": outcomes.render_decision_details_for_poll},
             get_start_time=lambda decision: decision.poll.began_at,

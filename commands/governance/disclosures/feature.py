@@ -20,6 +20,7 @@ from commands.governance.disclosures import (
 )
 from storage import disclosures
 from storage.audit_kinds import MemberAudit, PolicyAudit
+from storage.polls.polls import list_titles
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -33,6 +34,8 @@ feature = Feature[UnitOfWork](
             commands.POLL_OR_DECISION_KIND,
             selectors.get_poll_by_any_id,
             lambda ctx, raw, accepts: ctx.registry.entities["poll"].suggest(ctx, raw, accepts),
+            list_titles=list_titles,
+            get_title=lambda ctx, poll: poll.question,
             related_details={"poll": handlers.get_poll_details, "decided poll": handlers.get_poll_details},
         ),
         EntityLookup(

@@ -90,7 +90,11 @@ async def test_closing_a_group_returns_or_withdraws_its_requests(world: World) -
     for line in (LIAISON_REQUEST_LINE, '/liaison send "Count" who:"Drafting team"', '/liaison send "Host" who:anybody'):
         await ana.send(line)
     await eve.send("/liaison claim Q-3", TEAM)
-    for line in ('/liaison respond Q-2 "Five"', '/liaison send "Wait" who:Council', '/liaison send "Lend" who:anybody'):
+    for line in (
+        '/liaison respond "Count" "Five"',
+        '/liaison send "Wait" who:Council',
+        '/liaison send "Lend" who:anybody',
+    ):
         await dan.send(line, TEAM)
     await dan.send("/group close confirmed:yes", TEAM)
     inbox = (await ana.send("/inbox")).text
