@@ -16,35 +16,38 @@ _BULLETS: Final = "-–—•*·▪◦‣☐"
 _MARKER: Final = re.compile(rf"(?:([{_BULLETS}])|\(?([0-9]{{1,2}}|[A-Za-z])[.)])\s+")
 """In front of an item: `-`, `1.` or `(b)`."""
 _PARENTHESES: Final = re.compile(r"\([^()]*\)")
+OUTSIDE_PARENTHESES: Final = r"(?![^()\n]{0,60}\w\w\))"
+"""Follows a separator in a pattern, to keep `Kaja (Reef, Oslo)` whole."""
 _COMMA_IN_NUMBER: Final = re.compile(r"(?<=\d),(?=\d)")
 _PLACEHOLDER: Final = "\ue001"
 """Stands in for a comma that does not separate: in a number, or in `Blue (new, round)`."""
 
 
-def parse_list(text: str, *, keep_letters: bool = False) -> tuple[str, ...]:
+def parse_list(text: str, *, keep_markers: bool = False) -> tuple[str, ...]:
     """Return the items of a list, without bullets or numbering.
 
     The strongest separator that occurs is used: bar, line break or tab, semicolon, comma. Words never
-    separate items: see `list_possible_splits`. With `keep_letters`, `a)` and `b)` stay, because people refer to them.
+    separate items: see `list_possible_splits`. With `keep_markers`, `a)` and `b)` stay, because people refer to them.
+    So do `1.` and `2.` if a later item does: `3. Both 1 and 2`.
     """
     text = text.strip().replace("\t", "\n")  # Spreadsheets separate pasted cells with tabs.
     if all(map(_is_emoji, text.split(" "))):  # Emoji need no separator.
         return tuple(text.split())
     if "|" in text or "\n" in text or text.startswith(('"', "“", "«")):
-        return _strip_markers(split_list(text), keep_letters=keep_letters)
+        return _strip_markers(split_list(text), keep_markers=keep_markers)
     text = text.translate(_ASCII_PUNCTUATION).rstrip(",; ")
     if ", " in text:  # In `1,000, 2,500` only a comma with a space separates.
         text = _COMMA_IN_NUMBER.sub(_PLACEHOLDER, text)
     text = _PARENTHESES.sub(lambda match: match[0].replace(",", _PLACEHOLDER), text)
     items = text.split(";" if ";" in text else ",")
     return _strip_markers(
-        [item.strip().replace(_PLACEHOLDER, ",") for item in items if item.strip()], keep_letters=keep_letters
+        [item.strip().replace(_PLACEHOLDER, ",") for item in items if item.strip()], keep_markers=keep_markers
     )
 
 
 def list_possible_splits(text: str) -> tuple[tuple[str, ...], ...]:
     """Return each way to read a list. There are two if it ends like `Pizza, Fish and chips`."""
-    items = parse_list(text, keep_letters=True)
+    items = parse_list(text, keep_markers=True)
     conjunction = compile_localized_pattern(r"(?:^|\s+)(?:{and}|{or})\s+")
     is_prose = len(items) > 1 and not re.search(r'[|\n\t"“«]', text) and not any(map(conjunction.search, items[:-1]))
     if not (is_prose and conjunction.search(items[-1])):
@@ -52,9 +55,9 @@ def list_possible_splits(text: str) -> tuple[tuple[str, ...], ...]:
     return items, (*items[:-1], *filter(None, conjunction.split(items[-1])))
 
 
-def split_letter(item: str) -> tuple[str, str]:
-    """Split `b) Translate it` into its letter and its text. The letter of any other item is ""."""
-    match = re.fullmatch(r"\(?([A-Za-z])[.)]\s+(.+)", item)
+def split_marker(item: str) -> tuple[str, str]:
+    """Split `b) Translate it` into its letter or number, which may be "", and its text."""
+    match = re.fullmatch(r"\(?([A-Za-z]|[ivx]{2,4}|[IVX]{2,4}|[0-9]{1,2})[.)]\s+(.+)", item)
     return (match[1], match[2]) if match else ("", item)
 
 
@@ -64,10 +67,18 @@ def _is_emoji(word: str) -> bool:
     return is_symbol or re.fullmatch(r"(?::[a-z0-9_+-]+:)+", word) is not None
 
 
-def _strip_markers(items: Sequence[str], *, keep_letters: bool) -> tuple[str, ...]:
+def _needs_markers(items: Sequence[str]) -> bool:
+    """Return whether the markers say more than the positions, by which ballots and rankings number items anyway."""
+    markers, texts = zip(*map(split_marker, items), strict=True)
+    return bool(markers[0].isalpha()) or any(
+        0 < int(number) <= index for index, text in enumerate(texts) for number in re.findall(r"\b[0-9]{1,2}\b", text)
+    )
+
+
+def _strip_markers(items: Sequence[str], *, keep_markers: bool) -> tuple[str, ...]:
     """Remove the markers if every item has the same bullet, or if they count from 1 or from a."""
     matches = [match for item in items if (match := _MARKER.match(item))]
-    if len(items) < 2 or len(matches) < len(items) or (keep_letters and split_letter(items[0])[0]):
+    if len(items) < 2 or len(matches) < len(items) or (keep_markers and _needs_markers(items)):
         return tuple(items)
     markers = [match[1] or match[2].lower() for match in matches]
     is_bulleted = markers[0] in _BULLETS and len(set(markers)) == 1

@@ -36,7 +36,7 @@ from bot.parse.values import is_clearing, parse_yes_no
 SELF_KEYWORDS: Final = make_keyword_set("me myself")
 MAX_WORDS_PER_VALUE: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
-NAME_SEPARATOR_PATTERN: Final = r"[,，、،|\n]| (?:{and}|&) "
+NAME_SEPARATOR_PATTERN: Final = r"[,;，、،|\n]| (?:{and}|&) "
 NEXT_MEETING_PATTERN: Final = re.compile(r"(?i)(?:(?:by|before|until) )?(?:the |our )?next (?:meeting|call)")
 _AND: Final = make_keyword_set("and &")
 _MENTION: Final = re.compile(r"@[^\s,;?!:'’]+|<[@!][^\s>]+>")

@@ -18,6 +18,7 @@ from bot.framework.params import TextParam
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import fold_case_and_accents
+from bot.parse.lists import OUTSIDE_PARENTHESES
 from bot.parse.values import MAX_FIELD_LENGTH, normalize_line_breaks
 from bot.rendering.phrases import join_with_overflow_count
 from bot.rendering.truncation import truncate_text
@@ -55,7 +56,7 @@ _MARKER: Final = re.compile(
 )
 _TITLE: Final = re.compile(
     r"(?:#(?!\d)|//|```|==|--|<!--).*|[^@]*[:：]|\[[^]@]*\]|~~[^~]*~~|[*_]{1,3}[^\s*_@][^*_@]*[*_]{1,3}"
-    rf"|(?i:{_TITLE_WORDS})(?: \([^@]*\)|(?:,| from| of| as of| [-–—]) [^@]*)?"
+    rf"|(?i:{_TITLE_WORDS})(?: \([^@]*\)|(?:,| from| of| as of| [-–—]) (?!.*: )[^@]*)?"
 )
 
 
@@ -258,7 +259,10 @@ class PastedList(ABC):
         return rows
 
     def _split_line(self, line: str) -> list[str]:
-        return [*map(self._remove_markdown, _read_cells([line], _detect_separator(line))[0])]
+        separator = _detect_separator(line)
+        if separator == "," and '"' not in line:
+            return [*map(self._remove_markdown, re.split(f",{OUTSIDE_PARENTHESES}", line))]
+        return [*map(self._remove_markdown, _read_cells([line], separator)[0])]
 
     def _remove_markdown(self, text: str) -> str:
         """Remove emphasis, code marks and the syntax of links."""
@@ -383,7 +387,10 @@ def _match_marker(line: str) -> re.Match[str]:
 def _is_title(lines: Sequence[str], index: int, text: str) -> bool:
     """Return whether a line is written as a title, or is set above others like one. `text` is its plain text."""
     if _TITLE.fullmatch(lines[index].strip()) or _TITLE.fullmatch(text):
-        return True
+        # "7. Dan to send the following:" is an entry.
+        return not (
+            text.endswith(":") and _match_marker(lines[index])["bullet"] and re.search(r" (?:to|will) \w+ ", text)
+        )
     begins_block = index == 0 or not _has_words(lines[index - 1])
     if not begins_block or _match_marker(lines[index])[0] or re.search(r"[@\t|]| (?:to|will|by) ", text):
         return False

@@ -156,6 +156,7 @@ def summarize_action_items(ctx: Context, command: commands.ListActionItems) -> s
         assignees=sorted(get_person_refs(ctx, open_by_assignee).values(), key=lambda ref: ref.name or ""),
         stakeholder_groups=[] if ctx.sees_only_public_content else [*get_stakeholder_group_refs(ctx).values()],
         labels=action_items.list_labels(*scope),
+        doubtful_rows=[],
         actions=[make_action(paste, ctx.localize), make_action(add, ctx.localize, ButtonStyle.PRIMARY)]
         if can_add
         else [],

@@ -187,3 +187,5 @@ class ActionItemSummary(Schema):
     stakeholder_groups: list[StakeholderGroupRef]
     labels: list[str]
     actions: list[Action]
+    doubtful_rows: list[str]
+    """In the response to an import, each row that was added without one of its values, and why. Otherwise empty."""

@@ -118,6 +118,8 @@ def test_layout_does_not_change_the_people(name: str) -> None:
         ("Print it who:ben due:friday", ("Print it", "ben", "2026-12-04")),
         ("@Pria to ask the hotel by Friday", ("@Pria to ask the hotel", None, "2026-12-04")),
         ("Task,Owner,Due\nPrint it,Zed,soon,twice", ("Print it (Zed) (soon) (twice)", None, None)),
+        ("Chair: Kaja Berg\nSecretary: book the room", ("Secretary: book the room", None, None)),
+        ("7. ben to send the following:", ("Send the following", "ben", None)),
         ("Check the due dates", ("Check the due dates", None, None)),
         ("ben to read [it](https://a.example) by Friday", ("Read it https://a.example", "ben", "2026-12-04")),
     ],
@@ -259,6 +261,16 @@ async def test_error_names_the_option_that_is_too_long(world: World) -> None:
         ("Government: Fay", Role.MEMBER, "Government"),
         ("Name,Email|Fay,fay@nowhere", Role.MEMBER, ""),
         ("Fay, liaison", Role.OBSERVER, ""),
+        ("Secretariat:|Fay", Role.OBSERVER, ""),
+        ("Admin:|Fay", Role.OBSERVER, ""),
+        ("Name,Role|Fay,Secretary", Role.OBSERVER, ""),
+        ("Name,Role|Fay,Admin", Role.COORDINATOR, ""),
+        ("Coordinators:|Fay", Role.COORDINATOR, ""),
+        ("Name,Role|Fay,Board member", Role.MEMBER, ""),
+        ("Members without vote:|Fay", Role.OBSERVER, ""),
+        ("Inactive members:|Fay", Role.OBSERVER, ""),
+        ("Observers from industry: Eve, Fay", Role.OBSERVER, ""),
+        ("Fay (Reef, non-voting)", Role.OBSERVER, ""),
     ],
 )
 def test_headings_apply_and_unknown_roles_give_no_vote(text: str, role: Role, stakeholder: str) -> None:
@@ -272,7 +284,9 @@ async def test_roster_with_unclear_terms_is_invited(site: Site) -> None:
     ana = await create_web_group(site)
     preview = await ana.submit_form(await ana.open_form("/member import"), list=case["pasted"])
     assert "January 2026 - December 2027" in preview.text
-    assert " and ".join(person["name"] for person in case["invited"]) in (await ana.click("Send invitations")).text
+    receipt = await ana.click("Send invitations")
+    assert " and ".join(person["name"] for person in case["invited"]) in receipt.text
+    assert "January 2026 - December 2027" in receipt.text
 
 
 async def test_known_column_is_ignored_from_the_preview(world: World) -> None:
@@ -305,8 +319,24 @@ async def test_lettered_option_is_chosen_by_its_text(world: World) -> None:
 async def test_api_keeps_doubtful_rows(site: Site) -> None:
     ana, *_ = await create_group(site.world)
     client = await create_api_client(site, ana)
-    await client.post("actions/import", {"items": "Zed: print it by Friday\nben to fold it this week"})
+    result = await client.post("actions/import", {"items": "Zed: print it by Friday\nben to fold it this week"})
+    assert result["doubtful_rows"][1] == "Fold it this week: ben · No due date. “this week” is unclear."
     assert await site.world.read_db(list_tasks) == [
         ("Zed: print it", None, "2026-12-04"),
         ("Fold it this week", "ben", None),
     ]
+
+
+async def test_options_keep_the_numbers_that_they_refer_to(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll "Which?" options:"1) Tea | 2) Coffee | 3) Both 1 and 2"')
+    assert "2) Coffee" in (await ana.send("/vote P-1 2")).text
+    await ana.send('/poll "Where?" options:"i) Oslo | ii) Lima"')
+    assert "ii) Lima" in (await ana.send("/vote P-2 ii")).text
+    await ana.send('/poll "When?" method:availability options:"a) 10 Dec 14:00 | b) 11 Dec 14:00"')
+
+
+async def test_title_in_a_typed_list_names_no_parameter(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/action import Action items:\nFor the next meeting:\nben to print it confirmed:yes")
+    assert await world.read_db(list_tasks) == [("Print it", "ben", None)]

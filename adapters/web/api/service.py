@@ -19,7 +19,7 @@ from adapters.web.api.operations import ACCOUNT_PREFIX, Operation, make_url_path
 from adapters.web.http.problems import ApiError, FieldProblem, ProblemCode, make_not_found_error
 from adapters.web.routing import parse_accept_language
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import ButtonRow, Select
+from bot.blocks import ButtonRow, Select, Table, list_warnings
 from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import (
     Form,
@@ -39,7 +39,7 @@ from bot.framework.error_replies import render_command_error
 from bot.framework.resources import Query
 from bot.framework.signature import SKIP_CONFIRMATION_PARAM
 from bot.frozen import frozen
-from bot.i18n import Text
+from bot.i18n import Text, to_text
 from bot.i18n.catalog import find_supported_language
 from bot.ports.clock import Clock
 from bot.ports.store import T, TokenGrant, UnavailableError
@@ -246,7 +246,9 @@ class ApiService(Generic[T]):
             status = 201
             headers = {"Location": make_url_path(query.path).format_map(values)}
         try:
-            return make_json_response(await self.read(caller, query, values), status, headers)
+            return make_json_response(
+                _add_doubtful_rows(await self.read(caller, query, values), reply), status, headers
+            )
         except (ApiError, UnavailableError):  # The change is committed, so the response must not be an error.
             return fastapi.Response(status_code=204)
 
@@ -255,6 +257,18 @@ def make_json_response(model: Schema, status: int = 200, headers: Mapping[str, s
     """Serialise a read model. It depends on the caller, so it must not be cached."""
     headers = {"Cache-Control": "no-store", **(headers or {})}
     return fastapi.Response(model.model_dump_json(), status, headers, "application/json")
+
+
+def _add_doubtful_rows(result: Schema, reply: Reply) -> Schema:
+    """Add the rows that a reply marks to the result of an import, because the API has no preview."""
+    rows = [
+        ": ".join(format_plain_text(to_text(cell), reply.locale) for cell in (title, *row[1:]))
+        for block in reply.blocks
+        if isinstance(block, Table) and "doubtful_rows" in type(result).model_fields
+        for row in block.rows
+        for title in list_warnings(row[0])
+    ]
+    return result.model_copy(update={"doubtful_rows": rows}) if rows else result
 
 
 def _format_reply(reply: Reply) -> str:

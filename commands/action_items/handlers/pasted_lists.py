@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.blocks import ButtonRow, ButtonStyle, Heading, Part
+from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, FormRequired
 from bot.framework import drafts
@@ -113,7 +114,8 @@ def _finish_import(ctx: Context, lines: list[PastedItem], keys: list[str]) -> Re
 
 
 def _render_rows(ctx: Context, items: list[PastedItem]) -> Part:
-    return cards.render_pasted_items(items, ctx.now, is_complete=ctx.tx.capabilities.get(ctx.account).renders_web_pages)
+    has_room = ctx.auth_level is AuthLevel.WRITE_TOKEN or ctx.tx.capabilities.get(ctx.account).renders_web_pages
+    return cards.render_pasted_items(items, ctx.now, is_complete=has_room)
 
 
 def _require_unused_preview(ctx: Context) -> None:

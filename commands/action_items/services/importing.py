@@ -79,6 +79,9 @@ _TOPIC_WORDS: Final = START_DATE_PREPOSITIONS | WORDS_MEANING_OF | TOPIC_PREPOSI
 """A date after one of these is not a deadline: "the minutes of 15 September"."""
 _MAX_TIME_TO_IMPLIED_DATE: Final = timedelta(days=180)
 """Without "by", a later day probably means the one that has passed: "summarise the call on 15 September"."""
+_PEOPLE_LABEL: Final = re.compile(rf"(?i)(?:{PEOPLE_TITLE_WORDS}).*")
+_PROSE: Final = re.compile(r"\w+ (?!(?:and|van|von|de) )[a-z]")
+"""Tells "Chair: send the letter" from "Chair: Kaja Berg"."""
 _BLANK_CELL: Final = re.compile(r"(?i)\W*|n/a|none|unassigned")
 _FINISHED_STATUS: Final = re.compile(
     r"(?i)done|closed|completed?|resolved|cancell?ed|won't do|fait|terminée?|hecho|completad[oa]|feito|concluíd[oa]"
@@ -148,7 +151,8 @@ class PastedActionItems(PastedList):
     def _is_skipped(self, row: Row) -> bool:
         values = label_cells(self.columns, row.cells)
         return bool(
-            re.search(rf"{TICK}|^(?i:{PEOPLE_TITLE_WORDS})", row.marker)
+            re.search(TICK, row.marker)
+            or (_PEOPLE_LABEL.match(row.marker) and not _PROSE.match(row.text))
             or re.fullmatch("~~[^~]*~~", values.get("text", ""))
             or _FINISHED_STATUS.fullmatch(values.get("status", ""))
         )
@@ -165,7 +169,8 @@ def plan_import(ctx: Context, pasted: PastedActionItems) -> list[PastedItem]:
         raise invalid_argument_error("items", join_lines(message, *pasted.describe_ignored()))
     items: list[PastedItem] = []
     for row in pasted.rows:
-        parts = _split_cells(pasted, row) if pasted.columns else _split_sentence(ctx, row.text)
+        label = "".join(_PEOPLE_LABEL.findall(row.marker))
+        parts = _split_cells(pasted, row) if pasted.columns else _split_sentence(ctx, label + row.text)
         assigned = sum(any(member.person_id != ctx.person_id for member in item.command.who or ()) for item in items)
         items.append(_make_item(ctx, parts, assigned))
     return items
@@ -316,7 +321,7 @@ def _find_leading_names(ctx: Context, line: str) -> _Part | None:
 
 def _split_names(ctx: Context, text: str) -> list[str]:
     """Split a list of names, unless it is one name, such as "Science and academia"."""
-    names = compile_localized_pattern(f"{NAME_SEPARATOR_PATTERN}|[/;]").split(
+    names = compile_localized_pattern(f"{NAME_SEPARATOR_PATTERN}|/").split(
         match_people(text.split()) or text, maxsplit=_MAX_NAMES
     )
     return (

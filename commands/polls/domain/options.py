@@ -18,7 +18,7 @@ from bot.contracts.arguments import split_list
 from bot.domain.polls.choices import format_option_key, list_option_keys, names_option, parse_option_key
 from bot.domain.polls.methods import ABSTAIN, BallotType
 from bot.i18n.input_words import compile_localized_pattern, list_poll_option_spellings, make_keyword_set
-from bot.parse.lists import parse_list, split_letter
+from bot.parse.lists import parse_list, split_marker
 
 
 class ChoiceErrorCode(StrEnum):
@@ -150,7 +150,8 @@ def _match_options(options: Sequence[str], text: str) -> set[str]:
     if not matches and means_abstention(text):
         return {ABSTAIN} & set(valid_choices) or _filter_options(options, _is_abstention)
     if re.fullmatch(_DIGITS, normalized) and (not matches or normalize_label(text).isdecimal()):
-        matches |= _filter_options(options, lambda label: normalized in re.split(r"\W+", normalize_label(label)))
+        if all(split_marker(label)[0] != normalized for label in options):
+            matches |= _filter_options(options, lambda label: normalized in re.split(r"\W+", normalize_label(label)))
         matches |= {format_option_key(int(normalized) - 1)} & set(valid_choices)
     return matches
 
@@ -169,7 +170,7 @@ def means_abstention(text: str) -> bool:
 
 def _is_abstention(label: str) -> bool:
     """Return whether a stored option replaces the abstention. Further words would change the ballots of open polls."""
-    _, label = split_letter(label)
+    label = re.sub(r"^\(?[A-Za-z1-9][.)]\s+", "", label)
     return matches_fixed_choice(label, ABSTAIN) or normalize_without_emoji_or_punctuation(label) in (
         "abstention",
         "no opinion",
@@ -198,7 +199,7 @@ def list_matching_option_keys(options: Sequence[str], text: str) -> tuple[str, .
         ):
             return matches
     return sort_choices(
-        _filter_options(options, lambda label: normalized in map(normalize, filter(None, split_letter(label))))
+        _filter_options(options, lambda label: normalized in map(normalize, filter(None, split_marker(label))))
     )
 
 
@@ -297,12 +298,12 @@ def list_custom_options(options: tuple[str, ...]) -> tuple[str, ...]:
 
 def means_yes(option: str) -> bool:
     """Return whether an option is a word for "yes"."""
-    return normalize_label(split_letter(option)[1]) in _YES_NO_KEYWORDS["yes"]
+    return normalize_label(split_marker(option)[1]) in _YES_NO_KEYWORDS["yes"]
 
 
 def is_yes_no_options(options: tuple[str, ...]) -> bool:
     """Return whether the options are just yes and no, with or without abstain."""
-    labels = {normalize_label(split_letter(option)[1]) for option in options if not means_abstention(option)}
+    labels = {normalize_label(split_marker(option)[1]) for option in options if not means_abstention(option)}
     choices = {choice for label in labels for choice, keywords in _YES_NO_KEYWORDS.items() if label in keywords}
     return {"yes", "no"} <= choices and all(
         any(label in keywords for keywords in _YES_NO_KEYWORDS.values()) for label in labels

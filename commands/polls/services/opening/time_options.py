@@ -43,7 +43,7 @@ def parse_time_options(
     An option that is unclear or not after `opens_at` adds to `errors`, and the result is then empty.
     """
     slots: set[str] = set()
-    for raw in options:
+    for raw in parse_list(join_list(options)):  # Times are sorted, so they lose their letters.
         try:
             slot = _parse_time_option(ctx, raw, ctx.now)
         except AmbiguousDateError as error:
