@@ -113,11 +113,14 @@ def parse_schedules(
     """Parse one or several start times, each with an optional duration or recurrence.
 
     A time without a day is on the day of the previous item: `thursday 14:00 or 16:00`.
+    An `entity` can be moved into the past only once it has ended, and then supplies that day.
 
     Raises:
         ArgumentConversionError: A time or a duration is invalid or ambiguous.
     """
-    if kind.allow_past:
+    current = getattr(entity, kind.rescheduled_attribute, None)
+    allow_past = kind.allow_past and (current is None or getattr(entity, "ended_at", None) is not None)
+    if allow_past:
         text = replace_past_day(text, to_local_date(ctx.now, ctx.locale.timezone))
     times = (kind.multiple and split_time_list(text)) or (text,)
     schedules = list[ParsedSchedule]()
@@ -125,8 +128,9 @@ def parse_schedules(
         time_range = parse_time_range(phrase) or TimeRange(phrase)
         start = time_range.start_phrase
         minutes = time_range.duration_minutes
-        if schedules and is_time_only(start):
-            start = f"{schedules[-1].due_at.astimezone(get_timezone(ctx.locale.timezone)):%Y-%m-%d} {start}"
+        previous = schedules[-1].due_at if schedules else current if allow_past else None
+        if previous and is_time_only(start):
+            start = f"{previous.astimezone(get_timezone(ctx.locale.timezone)):%Y-%m-%d} {start}"
         if minutes == 0 and not is_duration(" ".join(phrase.split()[-2:])):
             raise ArgumentConversionError(
                 Text(
@@ -136,7 +140,7 @@ def parse_schedules(
             )
         if minutes is not None and kind.duration:
             validate_duration(minutes, kind.duration)
-        unchanged = _find_unchanged_start(ctx, start, getattr(entity, kind.rescheduled_attribute, None))
+        unchanged = _find_unchanged_start(ctx, start, current)
         if unchanged or to_grammar_terms_per_language(start)[:1] == ("now",):
             schedules.append(ParsedSchedule(unchanged or ctx.now, has_time=True, text=start, duration_minutes=minutes))
             continue
@@ -146,7 +150,7 @@ def parse_schedules(
                 start,
                 ctx.group.timezone,
                 getattr(entity, "series", None),
-                allow_past=kind.allow_past and len(times) == 1,
+                allow_past=allow_past and len(times) == 1,
             )
             schedules.append(replace(schedule, duration_minutes=minutes))
         except CommandError as error:  # Each button keeps the duration and the other times.

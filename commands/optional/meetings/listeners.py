@@ -1,4 +1,4 @@
-"""Reactions to a scheduling poll's result, a changed holiday or time zone, a new channel and a new action item."""
+"""Reactions to the events of other features that affect meetings or their minutes."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from bot.framework.events import (
     GroupHolidayChanged,
     GroupTimezoneChanged,
     MeetingDatesChanged,
+    ParticipantErasing,
     PollEnded,
     PollEndReason,
 )
@@ -27,8 +28,9 @@ from storage import audit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.optional.audit_kinds import MeetingAudit
-from storage.optional.meetings import meetings
+from storage.optional.meetings import meetings, minutes
 from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
+from storage.services import contributions
 
 
 def schedule_meeting_from_poll_result(ctx: Context, event: PollEnded) -> None:
@@ -128,6 +130,15 @@ def add_action_item_to_minutes(ctx: Context, event: ActionItemRaised) -> None:
     if meeting.state == MeetingStatus.ENDED and meeting.approved_at is None:
         audit.log_event(ctx, MeetingAudit.ACTION_ITEM_ADDED, meeting, {"action": event.item.short_id})
         meetings.refresh_card(ctx.tx, meeting)
+
+
+def erase_name_from_minutes(ctx: Context, event: ParticipantErasing) -> None:
+    """Erase a participant's present and former names from the minutes that earlier versions approved."""
+    participant = event.group_id, event.participant_number
+    names = {
+        value.value for value in contributions.iter_participant_values(ctx.tx, *participant) if value.field == "name"
+    }
+    minutes.erase_names(ctx.tx, event.group_id, {*names, audit.get_participant_name(ctx.tx, *participant)})
 
 
 def render_meeting_after_action_item(ctx: Context, meeting_key: str) -> tuple[Block, ...]:

@@ -1,6 +1,8 @@
 """Approved minutes. Names and contributions are replaced by placeholders, so that they can still be erased."""
 
 import json
+import re
+from collections.abc import Collection
 
 from sqlmodel import Field, select
 
@@ -9,6 +11,10 @@ from storage import audit
 from storage.db.base import Model, RetainedText
 from storage.db.session import Session
 from storage.groups.tables import Membership
+from storage.optional.meetings.meetings import Meeting
+
+_JOINED_NAMES = re.compile(r'(?<="assignees":)"(?!\\u0002)(?:[^"\\]|\\.)*"')
+"""Versions 0.1.0 and 0.2.0 stored the assignees of a shared action item as one text, without placeholders."""
 
 
 class ApprovedMinutes(Model, table=True):
@@ -50,3 +56,25 @@ def find_legacy_name(session: Session, approval: audit.AuditEntry, began_seq: in
     )
     may_be_participant = name not in logged.values() and session.exec(joined).first() is not None
     return None if may_be_participant else logged.get(number)
+
+
+def remove_erased_names(session: Session, group_id: int, text: str, erased: Collection[str] = ()) -> str:
+    """Return stored minutes without the joined names that are in `erased`, or that the group no longer knows."""
+    if not _JOINED_NAMES.search(text):
+        return text
+    logged = select(audit.PersonalValue.value).filter_by(group_id=group_id, field="name")
+    names = {*audit.get_participant_names(session, group_id).values(), *session.exec(logged)}.difference(erased)
+    known = {part for name in names for part in name.split(", ")}
+    return _JOINED_NAMES.sub(
+        lambda match: json.dumps(
+            ", ".join(name if name in known else "…" for name in json.loads(match[0]).split(", "))
+        ),
+        text,
+    )
+
+
+def erase_names(session: Session, group_id: int, names: Collection[str]) -> None:
+    """Erase names from a group's approved minutes, where they have no placeholder."""
+    for minutes in session.exec(select(ApprovedMinutes).join(Meeting).where(Meeting.group_id == group_id)).all():
+        minutes.text = remove_erased_names(session, group_id, minutes.text, names)
+        minutes.public_text = remove_erased_names(session, group_id, minutes.public_text, names)

@@ -85,7 +85,10 @@ def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Reply:
 
 
 @router.command(
-    guards={"meeting": permissions.require_can_edit}, customize_form=forms.prefill_edit_form, undo=undo_meeting_change
+    guards={"meeting": permissions.require_can_edit},
+    customize_form=forms.prefill_edit_form,
+    suggestion_filters={"meeting": lambda ctx, meeting: meeting.ended_at is None},
+    undo=undo_meeting_change,
 )
 def edit_meeting(ctx: Context, command: commands.EditMeeting) -> Reply:
     """Change a meeting's time, title, link or duration. A new time asks members to respond again."""

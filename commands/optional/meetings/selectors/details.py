@@ -97,7 +97,9 @@ def list_correction_buttons(ctx: Context, minutes: MinutesView) -> Sequence[Butt
     corrections = minutes_text.make_correction_buttons(
         meeting, was_present=was_present, can_strike=bool(get_notes_caller_can_strike(ctx, meeting))
     )
-    return corrections + cancel
+    can_edit = permissions.can_manage_meeting(ctx, meeting) and meeting.approved_at is None
+    edit = (replace(cards.make_edit_button(meeting), label=Text("Edit meeting")),) if can_edit else ()
+    return corrections + edit + cancel
 
 
 def format_recent_notes(ctx: Context, meeting: Meeting) -> list[Text]:

@@ -99,7 +99,7 @@ def format_edit(before: MeetingSnapshot, meeting: Meeting, group: GroupProfile) 
     sentence = Text("{title} moved to {starts}.", title=title, starts=starts)
     if before.starts_at == meeting.starts_at:
         sentence = Text("{title} on {starts} was updated.", title=title, starts=starts)
-    elif meeting.series is not None and before.series == meeting.series:
+    elif meeting.series is not None and before.series == meeting.series and not meeting.ended_at:
         sentence = Text("{title} moved to {starts}, this time only.", title=title, starts=starts)
     return join_sentences(
         sentence,

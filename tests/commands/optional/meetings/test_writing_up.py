@@ -7,8 +7,10 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from sqlmodel import select
 
-from bot.contracts.interactions import Form
+from bot.contracts.interactions import Form, Reply
 from bot.errors import ErrorCode
+from bot.rendering.reply_json import serialize_reply
+from commands.action_items.views.cards import describe_task
 from commands.optional.meetings.services.scheduling import MEETING_STATUS_TRANSITION_JOB
 from storage.audit import PersonalValue
 from storage.optional.meetings.meetings import Meeting
@@ -101,7 +103,14 @@ async def test_attendance_takes_a_list_with_one_undo(members: list[Actor]) -> No
     _, ben, cleo, _ = members
     await ben.send(PAST_MEETING)
     await cleo.send("/meeting rsvp M-1 present")
-    for names in ("@ana @ben @cleo @dan", '"@ana @ben @dan"', '"ana, me, Mary and dan"', "who:all"):
+    await ben.send('/meeting rsvp M-1 present "ana\nApologies:\ndan"', expect="refusal")
+    for names in (
+        "@ana @ben @cleo @dan",
+        '"@ana @ben @dan"',
+        '"ana, me, Mary and dan"',
+        "who:all",
+        '"Present:\n* Ana (chair, Reef)\n* Ben; Dan"',
+    ):
         assert (await ben.send(f"/meeting rsvp M-1 present {names}")).text.count("Undo") == 1
         assert "4 of 4" in (await cleo.send("/minutes")).text, names
         await ben.click("Undo")
@@ -169,3 +178,49 @@ async def test_action_items_can_be_due_at_the_next_meeting(world: World, members
     await ana.send("/action import ben to pay by the next meeting | dan to ask (due: next meeting) confirmed:yes")
     added = await list_audit_facts(world, "action.added")
     assert [str(facts.get("due"))[:10] for facts in added[2:]] == ["2026-12-03"] * 5
+
+
+@pytest.mark.postgres
+async def test_past_meeting_is_corrected_and_takes_the_records_of_its_day(world: World, members: list[Actor]) -> None:
+    ana, ben, cleo, _ = members
+    await ben.send('/agreed "Rent the hall" yesterday present:all')
+    await world.advance(minutes=1)
+    await ben.send(PAST_MEETING)
+    await ben.send("/meeting rsvp M-1 present @ana @dan")
+    assert "Rent the hall" in (await ben.send("/minutes")).text
+    await cleo.send('/meeting edit M-1 about:"Mine"', expect="refusal")
+    await ben.send("/meeting edit M-1 friday 10:00", expect="refusal")
+    assert not (await ben.send("/meeting edit M-1 last friday 10:00")).posts
+    assert "Rent the hall" not in (await cleo.send("/minutes")).text
+    assert not (await ben.click("Undo")).posts
+    await ben.send('/meeting edit M-1 08:00 about:"Plenary"')
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    await ben.click("Undo", expect="refusal")
+    await ben.send('/meeting edit M-1 about:"Late"', expect="refusal")
+    minutes = (await ben.send("/minutes")).text
+    for expected in ("Plenary", "30 November 2026, 08:00", "Rent the hall", "2 of 4"):
+        assert expected in minutes
+
+
+async def test_recorder_checks_the_attendance_that_an_observer_entered(world: World, members: list[Actor]) -> None:
+    ana = members[0]
+    await ana.send("/member add @zoe role:observer")
+    await ana.send(PAST_MEETING)
+    await world.get_actor("zoe").send("/meeting rsvp M-1 present @ben @dan")
+    assert "ben and dan" in (await ana.send('/agreed "Rent the hall" yesterday', expect="refusal")).text
+    await ana.click("Use this list")
+    assert "2 of 4" in (await ana.send("/poll show P-1")).text
+
+
+@pytest.mark.postgres
+async def test_erasure_reaches_the_names_that_earlier_versions_joined(world: World, members: list[Actor]) -> None:
+    ana, ben, *_ = members
+    await ana.send(PAST_MEETING)
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    text = serialize_reply(Reply.from_text(describe_task("Print it", "ben, cleo, Erased Earlier", None)))
+    await world.app.store.write(lambda tx: tx.get_one(ApprovedMinutes, 1).sqlmodel_update({"text": text}))
+    assert "ben, cleo, … and" in (await ana.send("/minutes")).text
+    await ana.send("/group modules off:meetings")
+    await ben.send("/privacy erase", expect="prompt")
+    await ben.click("Erase my data")
+    assert "ben" not in await world.read_db(lambda tx: tx.get_one(ApprovedMinutes, 1).text)
