@@ -114,9 +114,10 @@ def is_news(item: SummaryItem, since: datetime, end: datetime, next_issue_at: da
 
 
 def remove_repeats(content: DigestContent) -> DigestContent:
-    """Keep each pending thing only in the first section that has it, together with its progress note or result."""
-    seen = {*content.own_short_ids, *(item.short_id for item in content.answers)}
+    """Keep each pending thing only in the first section that has it, together with its note, result or answers."""
+    seen = set(content.own_short_ids)
     results = {item.short_id: item.text for item in content.undecided}
+    answers = {item.short_id: join_lines(item.label, item.text) for item in content.answers}
     notes = {item.short_id: item.text for item in content.progress}
 
     def claim(items: Iterable[SummaryItem]) -> tuple[SummaryItem, ...]:
@@ -127,15 +128,20 @@ def remove_repeats(content: DigestContent) -> DigestContent:
     def add_note(item: SummaryItem) -> SummaryItem:
         return replace(item, text=join_lines(item.text, notes.get(item.short_id)))
 
-    def add_result(item: DigestItem) -> DigestItem:
-        if not (isinstance(item, InboxItem) and item.group_id == content.group.id and item.short_id in results):
+    def add_news(item: DigestItem) -> DigestItem:
+        if not (isinstance(item, InboxItem) and item.group_id == content.group.id):
+            return item
+        if item.short_id in answers:
+            return replace(item, lead=None, news=join_lines(item.summary, answers.pop(item.short_id)))
+        if item.short_id not in results:
             return item
         request = Text("{text}.", text=item.lead) if item.lead else item.news
         return replace(item, lead=None, news=join_lines(results.pop(item.short_id), request))
 
     return replace(
         content,
-        duties=tuple(map(add_result, content.duties)),
+        duties=tuple(map(add_news, content.duties)),
+        answers=claim(content.answers),
         undecided=claim(content.undecided),
         polls_at_risk=claim(content.polls_at_risk),
         overdue=claim(map(add_note, content.overdue)),

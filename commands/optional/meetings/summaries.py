@@ -49,10 +49,10 @@ def get_meeting_dates(tx: UnitOfWork, group: GroupProfile, now: datetime) -> dic
 
 
 def summarize_for_digest(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield a digest line for each meeting of the coming period, or else for the next one."""
+    """Yield a digest line for the next meeting, those of the coming period, and those that are newly scheduled."""
     upcoming = meetings.list_upcoming(context.tx, context.group.id, timing.MAX_PLANNED_MEETINGS)
-    soon = [meeting for meeting in upcoming if meeting.starts_at <= context.until] or upcoming[:1]
-    for meeting in soon:
+    others = [row for row in upcoming[1:] if row.starts_at <= context.until or row.planned_at > context.since]
+    for meeting in (*upcoming[:1], *others):
         yield SummaryItem(
             meeting.starts_at,
             verbatim_text(meeting.title) if meeting.title else Text("Meeting"),

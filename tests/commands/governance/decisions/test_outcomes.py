@@ -223,7 +223,7 @@ async def test_minutes_list_only_undisputed_records_as_decisions(world: World) -
     await ana.send("/meeting rsvp present")
     await ana.send('/meeting decide "Plant trees"')
     await ana.send('/meeting decide "Sell the hall"')
-    assert "members attended. 2 proposals." in " ".join((await ana.send("/meeting adjourn")).posts)
+    assert "members attended. 2 provisional decisions." in " ".join((await ana.send("/meeting adjourn")).posts)
     for actor in (ben, cleo):
         await actor.send("/vote P-1 agree")
         await actor.send("/vote P-2 agree")

@@ -49,7 +49,7 @@ async def test_chairing_a_meeting_takes_eight_clicks_and_one_sentence(world: Wor
     assert "2. Book the room" in (await click("2. Book the room")).get_post()
     await click("3. The summer school")
     ended = await click("Adjourn meeting")
-    assert "Adjourned. 4 of 4 members attended. 1 proposal." in ended.get_post()
+    assert "Adjourned. 4 of 4 members attended. 1 provisional decision." in ended.get_post()
     assert len(clicked) == 8, clicked
     minutes = (await dan.send("/minutes")).text
     assert (
