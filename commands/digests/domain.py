@@ -114,10 +114,14 @@ def is_news(item: SummaryItem, since: datetime, end: datetime, next_issue_at: da
 
 
 def remove_repeats(content: DigestContent) -> DigestContent:
-    """Keep each pending thing only in the first section that has it, together with its note, result or answers."""
+    """Keep each pending thing only in the first section that has it, together with what the others say about it."""
     seen = set(content.own_short_ids)
     results = {item.short_id: item.text for item in content.undecided}
-    answers = {item.short_id: join_lines(item.label, item.text) for item in content.answers}
+    details = {item.short_id: join_lines(item.label, item.text) for item in content.answers}
+    for poll in content.polls_at_risk:
+        # Where silence can carry a poll, the request to respond already says that it is blocked.
+        if poll.is_urgent and not (poll.is_silence_agreement or poll.is_record):
+            details[poll.short_id] = Text("An objection is open.")
     notes = {item.short_id: item.text for item in content.progress}
 
     def claim(items: Iterable[SummaryItem]) -> tuple[SummaryItem, ...]:
@@ -131,8 +135,8 @@ def remove_repeats(content: DigestContent) -> DigestContent:
     def add_news(item: DigestItem) -> DigestItem:
         if not (isinstance(item, InboxItem) and item.group_id == content.group.id):
             return item
-        if item.short_id in answers:
-            return replace(item, lead=None, news=join_lines(item.summary, answers.pop(item.short_id)))
+        if item.short_id in details:
+            return replace(item, news=join_lines(item.news, details.pop(item.short_id)))
         if item.short_id not in results:
             return item
         request = Text("{text}.", text=item.lead) if item.lead else item.news
