@@ -142,11 +142,17 @@ def remove_repeats(content: DigestContent) -> DigestContent:
         request = Text("{text}.", text=item.lead) if item.lead else item.news
         return replace(item, lead=None, news=join_lines(results.pop(item.short_id), request))
 
+    answers = claim(content.answers)
+    undecided = claim(content.undecided)
+    # A request about an objection stands for its open poll, but does not give a result.
+    seen.update(
+        item.topic_id for item in content.duties if isinstance(item, InboxItem) and item.group_id == content.group.id
+    )
     return replace(
         content,
         duties=tuple(map(add_news, content.duties)),
-        answers=claim(content.answers),
-        undecided=claim(content.undecided),
+        answers=answers,
+        undecided=undecided,
         polls_at_risk=claim(content.polls_at_risk),
         overdue=claim(map(add_note, content.overdue)),
         due_soon=claim(map(add_note, content.due_soon)),

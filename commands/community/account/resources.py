@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from bot.domain.members import GroupStatus
 from bot.framework.calls import button_for
-from bot.framework.inbox import InboxItem, Rank
+from bot.framework.inbox import InboxItem, Rank, sort_by_topic
 from bot.framework.permissions import make_button_filter
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text, TimezoneCity
@@ -37,7 +37,7 @@ def get_inbox(ctx: Context, command: commands.ShowInbox) -> schemas.PersonalInbo
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
     buttons = inbox.make_create_buttons(None) if any(group.is_active for group in groups) else []
     return schemas.PersonalInbox(
-        items=[_to_schema(ctx, item, addresses) for item in ctx.registry.list_inbox_items(ctx)],
+        items=[_to_schema(ctx, item, addresses) for item in sort_by_topic(ctx.registry.list_inbox_items(ctx))],
         groups=[_convert_group(ctx, group) for group in groups],
         actions=[make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), buttons)],
     )
@@ -89,7 +89,7 @@ def _to_schema(ctx: Context, item: InboxItem, addresses: Mapping[int | None, str
         details=ctx.localize(entry.text).splitlines(),
         lead=ctx.localize_optional(item.lead),
         subject_id=entry.short_id or None,
-        topic_id=item.poll_short_id or item.short_id or None,
+        topic_id=item.topic_id or None,
         group_address=addresses.get(item.group_id),
         due_at=item.due_at,
         is_overdue=item.is_overdue(ctx.now),

@@ -28,6 +28,26 @@ async def test_overview_lists_a_proposal_once_and_no_finished_task(world: World)
     assert "Book the room" not in page
 
 
+async def test_inbox_and_digest_name_a_proposal_once_and_keep_each_request(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await ana.send('/consensus "Meet monthly?"')
+    await ana.send('/poll "Rent the hall?" "in 4 days"')
+    await ben.send('/object P-1 "Too often"')
+    await cleo.send('/object P-1 "Too rarely"')
+
+    for line in ("/inbox", "/digest"):
+        text = (await ana.send(line)).text
+        assert text.count("Meet monthly?") == 1
+        assert text.partition("Rent the hall?")[0].count("Also: ") == 2
+        assert "Too rarely" in text
+    page = await fetch_page_as(ana, "/inbox")
+    assert page.count("Meet monthly?</a>") == 1
+    assert "Too rarely" in page
+
+    await ana.send("/vote P-1 agree")
+    assert (await ana.send("/digest")).text.count("Meet monthly?") == 1, "it is not listed again as blocked"
+
+
 async def test_vote_leads_to_the_next_request_unless_its_link_is_restricted(site: Site) -> None:
     await create_web_group(site)
     amina = await add_web_member(site)

@@ -133,3 +133,56 @@ async def test_ticked_item_stays_in_the_list(site: Site, browser: Browser, *, sc
         await journey.check_page()
         await journey.press("Undo")
         await expect(journey.page.get_by_label("Mark as done: Map the villages")).to_be_visible()
+
+
+@pytest.mark.parametrize("path", ["/~1", "/~1/P-1"])
+async def test_item_can_be_ticked_on_the_overview_and_on_its_poll(site: Site, path: str) -> None:
+    ana, *_ = await create_group(site.world)
+    await ana.send('/agreed "Rent the hall" present:all')
+    await ana.send('/action add "Book it" @ben tomorrow poll:P-1')
+    await site.world.advance(days=3)
+    client = await sign_in_as(site, "ana")
+
+    page = await client.click("Mark as done: Book it", await client.get(path))
+
+    assert "Undo" in page.visible_text
+    assert "Book it" not in (await ana.send("/action list")).text
+
+
+async def test_only_coordinators_see_who_was_not_reached(site: Site) -> None:
+    ana, ben, *_ = await create_group(site.world)
+    await ana.send('/member import "Zawadi, government"')
+    await ana.send("/member role @ben facilitator")
+    await ben.send('/poll "Adopt the licence?"')
+
+    for name, is_shown in (("ana", True), ("ben", False)):
+        text = (await (await sign_in_as(site, name)).get("/~1/P-1")).visible_text
+        assert "Zawadi" in text
+        assert ("Zawadi Not reached" in text) is is_shown
+
+
+async def test_hidden_voters_are_counted_apart_from_those_who_need_only_confirm(site: Site) -> None:
+    ana, ben, cleo, _ = await create_group(site.world)
+    await ana.send('/poll "Adopt the licence?" votes:secret')
+    await ben.send("/vote P-1 yes")
+    await ana.send('/poll edit P-1 text:"Reviews take 90 days." confirmed:yes')
+    await cleo.send("/vote P-1 yes")
+
+    text = (await (await sign_in_as(site, "ana")).get("/~1/P-1")).visible_text
+
+    assert "3 have not voted on the current text" in text
+    assert "ben" not in text.split()
+
+
+async def test_link_leads_past_an_objection_until_the_member_has_voted(site: Site) -> None:
+    ana, ben, cleo, _ = await create_group(site.world)
+    await ana.send('/consensus "Adopt the licence?" text:"Reviews take 30 days."')
+    await ben.send('/object P-1 "Too short."')
+    client = await sign_in_as(site, "cleo")
+    page = await client.get("/~1/P-1")
+    assert '<a href="#vote">Go to vote</a>' in page.text
+    assert 'id="vote"' in page.text
+
+    await cleo.send("/vote P-1 agree")
+
+    assert "Go to vote" not in (await client.get("/~1/P-1")).text

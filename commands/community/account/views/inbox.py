@@ -13,7 +13,7 @@ from bot.domain.delivery_log import Speed
 from bot.domain.notifications import NotificationFrequency
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
-from bot.framework.inbox import ONLY_VERSION, InboxItem, Privacy, make_version
+from bot.framework.inbox import ONLY_VERSION, InboxItem, Privacy, make_version, omit_repeated_titles
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import (
     append_facilitators,
@@ -72,7 +72,7 @@ def render_inbox(
     if not items and not groups:  # Introduce the bot to a newcomer.
         blocks = [Heading(Text("Convenor")), Paragraph(_INTRODUCTION)]
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
-    for item in items[offset : offset + PAGE_SIZE]:
+    for item in omit_repeated_titles(items[offset : offset + PAGE_SIZE]):
         blocks += (item.to_list_item(now, addresses.get(item.group_id, "")),) if is_page else item.render_row(now)
     blocks += _render_next_page(len(items), page)
     blocks.append(Divider())
@@ -111,7 +111,7 @@ def render_home(
     blocks: list[Block] = [
         ButtonRow([*(replace(first, style=ButtonStyle.PRIMARY) for first in buttons[:1]), *buttons[1:]]),
         Heading(format_inbox_title(count)),
-        *(block for item in items[:PAGE_SIZE] for block in item.render_row(now)),
+        *(block for item in omit_repeated_titles(items[:PAGE_SIZE]) for block in item.render_row(now)),
         *_render_next_page(len(items), 1),
     ]
     for group in groups:
