@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Final
 
@@ -23,6 +23,9 @@ Those of the earlier months would take most of the time of seeding, and the pane
 """
 DIGESTS_START: Final = datetime(2027, 1, 11, 10, tzinfo=UTC)
 """The time of the first digest, for the same reason."""
+ROTATION_START: Final = datetime(2026, 10, 26, 9, tzinfo=UTC)
+TURN_LENGTH: Final = timedelta(weeks=2)
+"""The schedule of the script's rotation. While nobody is notified, it is replanned only when a turn starts."""
 HISTORY_END: Final = datetime(2027, 1, 12, 10, tzinfo=UTC)
 """The time at which the visitor arrives."""
 CHANNEL_START: Final = datetime(2027, 1, 12, 9, 10, tzinfo=UTC)
