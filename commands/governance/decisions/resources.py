@@ -25,9 +25,9 @@ from commands.governance.decisions.domain.progress import (
 from commands.governance.decisions.schemas import DecisionFilters, DecisionListItem
 from commands.governance.decisions.selectors import available_buttons, entities, implementation
 from commands.polls.commands.viewing import ShowPoll
-from commands.polls.schemas import PollSummary
+from commands.polls.schemas import OpenPollSummary
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
-from commands.polls.selectors.read_models import summarize_polls
+from commands.polls.selectors.read_models import summarize_open_polls
 from commands.polls.selectors.records import list_open_records
 from storage import disclosures
 from storage.action_items import ActionItem
@@ -69,9 +69,9 @@ def list_recent_decisions(ctx: Context, command: commands.ListDecisions) -> Curs
     return CursorPage[DecisionListItem](items=_make_list_items(ctx, rows), next_cursor=None)
 
 
-def list_pending_decisions(ctx: Context, command: commands.ListDecisions) -> CursorPage[PollSummary]:
+def list_pending_decisions(ctx: Context, command: commands.ListDecisions) -> CursorPage[OpenPollSummary]:
     """List the records of agreements that can still be disputed, newest first."""
-    return CursorPage[PollSummary](items=summarize_polls(ctx, list_open_records(ctx)), next_cursor=None)
+    return CursorPage[OpenPollSummary](items=summarize_open_polls(ctx, list_open_records(ctx)), next_cursor=None)
 
 
 def get_decision(ctx: Context, command: commands.ShowDecision) -> schemas.Decision:

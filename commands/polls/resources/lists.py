@@ -15,9 +15,9 @@ from commands.polls.commands.opening import OpenPoll
 from commands.polls.commands.viewing import ListPolls, ShowPoll
 from commands.polls.schemas import PollSummary
 from commands.polls.selectors.reach import LiveTurnout
-from commands.polls.selectors.read_models import STATES, make_summary, summarize_polls
+from commands.polls.selectors.read_models import STATES, make_summary, summarize_open_polls, summarize_polls
 from storage.members.references import StakeholderGroupIndex
-from storage.objections import comments, objections
+from storage.objections import comments
 from storage.polls import polls
 from storage.polls.states import PollStatus
 
@@ -41,12 +41,7 @@ def list_open_polls(ctx: Context, command: ListPolls) -> CursorPage[schemas.Open
     """List the newest open polls on a single page, earliest deadline first."""
     rows = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, PAGE_SIZE, since=ctx.visible_since)
     rows.sort(key=lambda poll: (poll.closes_at, poll.number))
-    by_poll = objections.summarize_objections_by_poll(ctx.tx, rows) if rows else {}
-    items = [
-        schemas.OpenPollSummary(**dict(summary), open_objection_count=len(by_poll[poll.id].open_short_ids))
-        for poll, summary in zip(rows, summarize_polls(ctx, rows), strict=True)
-    ]
-    return CursorPage[schemas.OpenPollSummary](items=items, next_cursor=None)
+    return CursorPage[schemas.OpenPollSummary](items=summarize_open_polls(ctx, rows), next_cursor=None)
 
 
 def list_drafts(ctx: Context, command: ListPolls) -> SinglePage[schemas.DraftSummary]:

@@ -30,6 +30,7 @@ from commands.polls.views.elections import NONE_OF_THE_CANDIDATES_LABEL
 from commands.polls.views.heard import format_last_call
 from commands.polls.views.labels import METHOD_LABELS, format_non_binding_notice
 from storage.members.references import StakeholderGroupIndex
+from storage.objections.objections import summarize_objections_by_poll
 from storage.polls import closed
 from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll
@@ -250,4 +251,13 @@ def convert_passages(ctx: Context, passages: Iterable[Passage]) -> list[list[sch
     return [
         [schemas.TextSegment(kind=kind, text=ctx.localize(verbatim_text(text))) for kind, text in passage]
         for passage in passages
+    ]
+
+
+def summarize_open_polls(ctx: Context, rows: Sequence[Poll]) -> list[schemas.OpenPollSummary]:
+    """Summarise open polls, each with the number of its open objections or disputes."""
+    by_poll = summarize_objections_by_poll(ctx.tx, rows) if rows else {}
+    return [
+        schemas.OpenPollSummary(**dict(summary), open_objection_count=len(by_poll[poll.id].open_short_ids))
+        for poll, summary in zip(rows, summarize_polls(ctx, rows), strict=True)
     ]

@@ -26,6 +26,7 @@ async def test_overview_lists_a_proposal_once_and_no_finished_task(world: World)
     assert page.count("Meet monthly?") == 1
     assert "2 more requests about this" in page
     assert "Book the room" not in page
+    assert "Book the room" in (await fetch_page_as(ana, "/inbox")).partition("For your information")[2]
 
 
 async def test_inbox_and_digest_name_a_proposal_once_and_keep_each_request(world: World) -> None:
@@ -41,7 +42,7 @@ async def test_inbox_and_digest_name_a_proposal_once_and_keep_each_request(world
         assert text.partition("Rent the hall?")[0].count("Also: ") == 2
         assert "Too rarely" in text
     page = await fetch_page_as(ana, "/inbox")
-    assert page.count("Meet monthly?</a>") == 1
+    assert page.count("Meet monthly?") == 1
     assert "Too rarely" in page
 
     await ana.send("/vote P-1 agree")

@@ -136,16 +136,16 @@ async def test_ticked_item_stays_in_the_list(site: Site, browser: Browser, *, sc
 
 
 @pytest.mark.parametrize("path", ["/~1", "/~1/P-1"])
-async def test_item_can_be_ticked_on_the_overview_and_on_its_poll(site: Site, path: str) -> None:
+async def test_item_can_be_ticked_on_the_overview_and_on_its_poll(site: Site, browser: Browser, path: str) -> None:
     ana, *_ = await create_group(site.world)
     await ana.send('/agreed "Rent the hall" present:all')
     await ana.send('/action add "Book it" @ben tomorrow poll:P-1')
     await site.world.advance(days=3)
     client = await sign_in_as(site, "ana")
 
-    page = await client.click("Mark as done: Book it", await client.get(path))
-
-    assert "Undo" in page.visible_text
+    async with open_journey(browser, client, path, scripts=False) as journey:
+        await journey.press("Mark as done: Book it")
+        await expect(journey.page.locator("#toast")).to_contain_text("Undo")
     assert "Book it" not in (await ana.send("/action list")).text
 
 
@@ -161,7 +161,7 @@ async def test_only_coordinators_see_who_was_not_reached(site: Site) -> None:
         assert ("Zawadi Not reached" in text) is is_shown
 
 
-async def test_hidden_voters_are_counted_apart_from_those_who_need_only_confirm(site: Site) -> None:
+async def test_edited_secret_ballot_counts_its_awaited_voters_without_names(site: Site) -> None:
     ana, ben, cleo, _ = await create_group(site.world)
     await ana.send('/poll "Adopt the licence?" votes:secret')
     await ben.send("/vote P-1 yes")
@@ -186,3 +186,39 @@ async def test_link_leads_past_an_objection_until_the_member_has_voted(site: Sit
     await cleo.send("/vote P-1 agree")
 
     assert "Go to vote" not in (await client.get("/~1/P-1")).text
+
+
+async def test_names_hidden_by_an_anonymous_objection_leave_both_counts(site: Site) -> None:
+    ana, ben, cleo, *_ = await create_group(
+        site.world, members=dict.fromkeys(("ana", "ben", "cleo", "dan", "eve", "finn"), "government")
+    )
+    await ana.send('/poll "Adopt the licence?" "in 10 days"')
+    await ben.send("/vote P-1 yes")
+    await ana.send('/poll edit P-1 text:"Reviews take 90 days." confirmed:yes')
+    await cleo.send('/object P-1 "Too long." attribution:member')
+    await site.world.advance(days=2)
+
+    text = (await (await sign_in_as(site, "ana")).get("/~1/P-1")).visible_text
+
+    assert "5 were notified and have not voted" in text
+    assert "1 needs to confirm their vote" in text
+    assert "cleo" not in text
+
+
+async def test_lists_say_that_a_record_is_disputed(site: Site) -> None:
+    ana, ben, cleo, _ = await create_group(site.world)
+    await ana.send('/agreed "Rent the hall" present:all')
+    client = await sign_in_as(site, "cleo")
+    assert "Disputed" not in (await client.get("/~1/decisions")).visible_text
+
+    await ben.send('/object P-1 "We only asked for a price."')
+
+    assert "Disputed" in (await client.get("/~1/decisions")).visible_text
+    assert "Rent the hall. Disputed." in (await cleo.send("/decision list")).text
+
+
+async def test_deadline_form_states_the_current_deadline(site: Site) -> None:
+    ana, *_ = await create_group(site.world)
+    await ana.send('/poll "Adopt the licence?" friday')
+    form = await (await sign_in_as(site, "ana")).get("/~1/ask/poll.extend?poll=P-1")
+    assert "The current deadline is Fri" in form.visible_text

@@ -72,8 +72,11 @@ def render_inbox(
     if not items and not groups:  # Introduce the bot to a newcomer.
         blocks = [Heading(Text("Convenor")), Paragraph(_INTRODUCTION)]
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
-    for item in omit_repeated_titles(items[offset : offset + PAGE_SIZE]):
-        blocks += (item.to_list_item(now, addresses.get(item.group_id, "")),) if is_page else item.render_row(now)
+    rows = omit_repeated_titles(items[offset : offset + PAGE_SIZE])
+    if is_page:
+        blocks += (item.to_list_item(now, addresses.get(item.group_id, "")) for item in rows)
+    else:
+        blocks += _render_rows(rows, now)
     blocks += _render_next_page(len(items), page)
     blocks.append(Divider())
     if not groups:
@@ -111,7 +114,7 @@ def render_home(
     blocks: list[Block] = [
         ButtonRow([*(replace(first, style=ButtonStyle.PRIMARY) for first in buttons[:1]), *buttons[1:]]),
         Heading(format_inbox_title(count)),
-        *(block for item in omit_repeated_titles(items[:PAGE_SIZE]) for block in item.render_row(now)),
+        *_render_rows(omit_repeated_titles(items[:PAGE_SIZE]), now),
         *_render_next_page(len(items), 1),
     ]
     for group in groups:
@@ -122,6 +125,14 @@ def render_home(
     manage = button_for(Text("Manage group"), ShowManageMenu) if any(group.is_coordinator for group in groups) else None
     footer = button_for(Text("Settings"), UpdatePersonalSettings), button_for(Text("Help"), ShowHelp), manage
     return Reply.from_parts(blocks, ButtonRow(footer))
+
+
+def _render_rows(items: Sequence[InboxItem], now: datetime) -> Iterator[Block]:
+    """Render rows for a chat. As in the daily message, a line sets mere news apart from the requests."""
+    for position, item in enumerate(items):
+        if position and item.is_informational and not items[position - 1].is_informational:
+            yield Divider()
+        yield from item.render_row(now)
 
 
 def _render_next_page(item_count: int, page: int) -> Iterator[Block]:

@@ -30,6 +30,7 @@ from commands.polls.selectors.records import list_open_records
 from storage import disclosures
 from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision
+from storage.objections.objections import summarize_objections_by_poll
 from storage.polls import closed, pending_outcomes
 from storage.polls.polls import Poll
 
@@ -132,10 +133,10 @@ def show_decision_list(ctx: Context, command: ListDecisions) -> Reply:
         if row.decision
     ]
     open_records = () if offset or command.state else list_open_records(ctx, command.search)
+    disputes = summarize_objections_by_poll(ctx.tx, open_records) if open_records else {}
+    pending = [(poll, bool(disputes[poll.id].open_short_ids)) for poll in open_records]
     return Reply(
-        cards.render_decision_list(
-            lines, open_records, ctx.group.name, next_page if rows[DECISIONS_PER_PAGE:] else None
-        )
+        cards.render_decision_list(lines, pending, ctx.group.name, next_page if rows[DECISIONS_PER_PAGE:] else None)
     )
 
 

@@ -73,6 +73,17 @@ async def test_only_a_facilitator_approves_and_corrections_follow_the_text(world
     await ana.send("/minutes approve M-1 confirmed:yes", expect="refusal")
 
 
+async def test_minutes_name_the_only_recorder_of_attendance_once(members: list[Actor]) -> None:
+    ana, *_ = members
+    await ana.send('/meet "Call" yesterday 15:00 confirmed:yes')
+    await ana.send("/meeting rsvp M-1 present who:all")
+
+    minutes = (await ana.send("/minutes M-1")).text
+
+    assert "Attendance was recorded by ana." in minutes
+    assert minutes.count("recorded by") == 1
+
+
 @pytest.mark.parametrize(("guest_count", "expected"), [(0, "zoe"), (20, "Someone")])
 async def test_minutes_of_earlier_versions_show_no_wrong_name(
     world: World, members: list[Actor], guest_count: int, expected: str
