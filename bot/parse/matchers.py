@@ -37,7 +37,7 @@ SELF_KEYWORDS: Final = make_keyword_set("me myself")
 MAX_WORDS_PER_VALUE: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
 NAME_SEPARATOR_PATTERN: Final = r"[,;，、،|\n]| (?:{and}|&) "
-NEXT_MEETING_PATTERN: Final = re.compile(r"(?i)(?:(?:by|before|until) )?(?:the |our )?next (?:meeting|call)")
+_NEXT_MEETING: Final = r"(?:(?:{by}|{before}|{until}|{for}) ?)?(?:{the} |{our} )?(?:{next meeting}|next call)"
 _AND: Final = make_keyword_set("and &")
 _MENTION: Final = re.compile(r"@[^\s,;?!:'’]+|<[@!][^\s>]+>")
 CHANNEL_MENTION_PATTERN: Final = re.compile(r"#(?![0-9]+$)[\w.-]+|<#[0-9]+>")
@@ -45,6 +45,11 @@ CHANNEL_MENTION_PATTERN: Final = re.compile(r"#(?![0-9]+$)[\w.-]+|<#[0-9]+>")
 _LINK: Final = re.compile(r"<?https?://\S+")
 _TRAILING: Final = f" :{LIST_SEPARATORS}"
 """Punctuation that may follow a value without belonging to it: `@chloe: book the room`."""
+
+
+def is_next_meeting(phrase: str) -> bool:
+    """Return whether a phrase means "by the next meeting" in one of the input languages."""
+    return compile_localized_pattern(_NEXT_MEETING).fullmatch(phrase) is not None
 
 
 def is_short_id(token: Token) -> bool:
@@ -165,11 +170,7 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
         or (kind.is_past and (find_weekday(phrase) is not None or find_days_ago(phrase) is not None))
         or (kind.allow_past and parse_time_range(replace_past_day(phrase, ARBITRARY_REFERENCE_TIME.date())))
         # Without a name or "by", the words belong to the text: "Plan the next meeting".
-        or (
-            kind.allow_next_meeting
-            and (is_named or phrase.startswith("by "))
-            and NEXT_MEETING_PATTERN.fullmatch(phrase)
-        )
+        or (kind.allow_next_meeting and (is_named or phrase.startswith("by ")) and is_next_meeting(phrase))
         or (kind.rescheduled_attribute and is_reschedule_phrase(phrase))
         or (kind.multiple and split_time_list(phrase))
         or ((kind.duration or kind.allow_recurrence) and is_recurrence(phrase))

@@ -32,8 +32,8 @@ from bot.i18n.input_words import compile_localized_pattern
 from bot.parse.matchers import (
     MAX_WORDS_PER_VALUE,
     NAME_SEPARATOR_PATTERN,
-    NEXT_MEETING_PATTERN,
     is_mention,
+    is_next_meeting,
     match_people,
 )
 from bot.parse.pasted_lists import (
@@ -258,7 +258,7 @@ def _check_value(ctx: Context, part: _Part, arguments: dict[str, str]) -> str:
     try:
         command = _make_command(ctx, arguments | {part.param: part.argument})
     except CommandError as error:
-        if NEXT_MEETING_PATTERN.fullmatch(part.argument):
+        if is_next_meeting(part.argument):
             raise
         raise unclear from error  # The error itself may be a question, which a preview cannot ask.
     if not part.words and isinstance(command.due, datetime) and command.due - ctx.now > _MAX_TIME_TO_IMPLIED_DATE:
@@ -350,7 +350,7 @@ def _find_deadline(task: str) -> _Part | None:
     )
     return (
         _Part(task[match.end("task") :], "due", date)
-        if is_set_off or resembles_date or is_date_or_recurrence(date) or NEXT_MEETING_PATTERN.fullmatch(date)
+        if is_set_off or resembles_date or is_date_or_recurrence(date) or is_next_meeting(date)
         else None
     )
 

@@ -111,6 +111,23 @@ def test_reminder_and_action_item_sentences_parse_in_every_language(language: st
         ), line
 
 
+@pytest.mark.parametrize(
+    ("language", "ask", "answer", "approve"),
+    [
+        ("ar", "اسأل", "إجابة", "محضر اعتماد"),
+        ("es", "preguntar", "responder", "acta aprobar"),
+        ("fr", "demander", "répondre", "compte-rendu approuver"),
+        ("pt", "perguntar", "responder", "ata aprovar"),
+        ("ru", "спросить", "ответить", "протокол утвердить"),
+        ("zh", "提问", "回答", "会议纪要 批准"),
+    ],
+)
+def test_questions_and_minutes_have_translated_commands(language: str, ask: str, answer: str, approve: str) -> None:
+    lines = (f'{ask} "abc?"', f'{answer} P-1 "abc"', f"{approve} M-1")
+    paths = [parse_line(line, language).signature.command.path for line in lines]
+    assert paths == ["poll ask", "answer add", "minutes approve"]
+
+
 def test_weekends_match_locale_data() -> None:
     """Countries where only Sunday is a day off use the default, because offices also close on Saturday."""
     names = Locale("en").territories

@@ -191,6 +191,28 @@ async def test_action_items_can_be_due_at_the_next_meeting(world: World, members
     assert [str(facts.get("due"))[:10] for facts in added[2:]] == ["2026-12-03"] * 5
 
 
+@pytest.mark.parametrize(
+    ("language", "due"),
+    [
+        ("ar", "قبل الاجتماع القادم"),
+        ("es", "para la próxima reunión"),
+        ("fr", "Prochaine réunion"),
+        ("pt", "até a proxima reuniao"),
+        ("ru", "к следующему заседанию"),
+        ("zh", "下次会议之前"),
+    ],
+)
+async def test_next_meeting_is_understood_in_every_language(
+    world: World, members: list[Actor], language: str, due: str
+) -> None:
+    ana = members[0]
+    await ana.send("/meet thursday 14:00")
+    await ana.send(f"/settings language:{language}")
+    await ana.send(f'/action "Call" due:"{due}"')
+    await ana.submit_form(await ana.open_form("/action add workstream:x"), text="Read", due=due)
+    assert [str(facts["due"])[:10] for facts in await list_audit_facts(world, "action.added")] == ["2026-12-03"] * 2
+
+
 @pytest.mark.postgres
 async def test_past_meeting_is_corrected_and_takes_the_records_of_its_day(world: World, members: list[Actor]) -> None:
     ana, ben, cleo, _ = members
