@@ -40,10 +40,20 @@ def test_inbox_matches_approved_view(snapshot: SnapshotAssertion) -> None:
 
 
 def test_more_than_five_items_are_paginated() -> None:
-    first = render_notation(views.render_inbox([POLL] * 7, 1, [WSIS], None, SHORTCUT_BUTTONS, START))
+    polls = [replace(POLL, short_id=f"P-{number}") for number in range(1, 8)]
+    first = render_notation(views.render_inbox(polls, 1, [WSIS], None, SHORTCUT_BUTTONS, START))
     assert first[16:18] == ["And 2 more.", "[Next]"]
-    second = render_notation(views.render_inbox([POLL] * 7, 2, [WSIS], None, SHORTCUT_BUTTONS, START))
+    second = render_notation(views.render_inbox(polls, 2, [WSIS], None, SHORTCUT_BUTTONS, START))
     assert second.index("---") == 7
+
+
+def test_proposal_is_named_once_on_home_and_on_each_page() -> None:
+    items = [replace(POLL, title=verbatim_text("Meet monthly?"), poll_short_id="P-1")] * 7
+    for reply in (
+        views.render_home(items, [WSIS], {}, None, SHORTCUT_BUTTONS, START),
+        views.render_inbox(items, 2, [WSIS], None, SHORTCUT_BUTTONS, START),
+    ):
+        assert sum("Meet monthly?" in line for line in render_notation(reply)) == 1
 
 
 def test_more_than_five_groups_move_to_a_menu() -> None:

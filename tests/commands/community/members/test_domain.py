@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from bot.domain.members import Role
 from bot.errors import CommandError
-from bot.parse.member_lists import ListedPerson, PastedMemberList
+from bot.parse.member_lists import ListedPerson, PastedMemberList, list_invited_stakeholders
 from commands.community.groups import domain as group_rules
 from commands.community.groups.domain import StakeholderChangePlan, is_valid_page_slug, make_page_slug
 from commands.community.members.domain import (
@@ -283,3 +283,8 @@ def test_slug_is_derived_from_the_group_name() -> None:
     assert make_page_slug("Réseau d’Été: WG 2") == "reseau-d-ete-wg-2"
     assert is_valid_page_slug(make_page_slug("Harmattan"))
     assert not any(map(is_valid_page_slug, ("", "a", "inbox", "-tea", "Tea", "x" * 41)))
+
+
+def test_new_group_gets_the_stakeholder_group_of_a_row_without_an_address() -> None:
+    table = "Name\tEmail\tStakeholder group\nJo Bell\tjo@example.org\tgovernment\nKim Ro\t\tacademia"
+    assert list_invited_stakeholders(PastedMemberList(table)) == ["government", "academia"]

@@ -78,7 +78,7 @@ async def test_minutes_name_the_only_recorder_of_attendance_once(members: list[A
     await ana.send('/meet "Call" yesterday 15:00 confirmed:yes')
     await ana.send("/meeting rsvp M-1 present who:all")
 
-    minutes = (await ana.send("/minutes M-1")).text
+    minutes = (await ana.send("/meeting show M-1")).text
 
     assert "Attendance was recorded by ana." in minutes
     assert minutes.count("recorded by") == 1
