@@ -171,9 +171,9 @@ CASES = {
     "rotation decline": CancellationCase(ROTATION, "dan: /rotation decline T-1", "Mon 7 Dec", "/rotation show"),
     "rotation end": CancellationCase(ROTATION, f'ana: /rotation end R-1 "{REASON}"', "host", "/rotation show", "dan"),
 }
-IRREVERSIBLE_COMMANDS = {"member resign", "poll close", "token revoke", "webhook remove"}
-"""Commands without an undo. A resignation frees a seat for others, a closed poll's result has been seen, and a
-revoked secret may have leaked.
+IRREVERSIBLE_COMMANDS = {"answer remove", "member resign", "poll close", "token revoke", "webhook remove"}
+"""Commands without an undo. A deleted answer's words are erased, a resignation frees a seat for others, a closed
+poll's result has been seen, and a revoked secret may have leaked.
 """
 
 

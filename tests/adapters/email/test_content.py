@@ -159,7 +159,7 @@ async def test_emails_and_invitation_keep_their_budgets(site: Site, browser: Bro
         await ana.send('/action add "Book the room" who:"Amina Diallo" due:"16 december"')
         await site.world.advance(days=3)
         weekly = await receive_email(site)
-        assert weekly["Subject"] == "Confirm your vote by Tue 22 Dec: Adopt the data-sharing policy? (and 2 more)"
+        assert weekly["Subject"] == "Digest for Harmattan: Confirm your vote by Tue 22 Dec"
         await page.goto("about:blank")  # The site forbids inline styles.
         for email, words, controls in ((draft, 80, 4), (confirm, 90, 4), (weekly, 110, 7), (receipt, 50, 1)):
             await page.set_content(get_html(email))

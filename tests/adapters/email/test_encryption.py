@@ -67,7 +67,7 @@ async def test_imap_password_is_not_sent_without_starttls() -> None:
         (REMOTE_HOST, "trusted", ["thé @#"]),
         (REMOTE_HOST, "none", []),
         ("127.0.0.1", "untrusted", ["thé @#"]),
-        pytest.param(REMOTE_HOST, "untrusted", [], marks=pytest.mark.logs_errors("SMTP session exception")),
+        pytest.param(REMOTE_HOST, "untrusted", [], marks=pytest.mark.logs_errors("mail.log")),
     ],
 )
 async def test_smtp_password_needs_starttls_unless_the_server_is_local(

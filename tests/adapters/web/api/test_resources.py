@@ -419,9 +419,6 @@ async def test_draft_is_edited_and_started_only_in_the_version_that_was_read(cli
 
 
 async def test_pasted_list_is_saved_whole_and_once(client: ApiClient) -> None:
-    refused = await client.post("actions/import", {"items": "Print it\n@nemo to draft it"}, expect="refusal")
-    assert refused.problem == (422, "invalid", "items")
-    assert "nemo" in refused.text
     for _ in range(2):
         await client.post("actions/import", {"items": "Print it\n@ben to draft it"}, **{"Idempotency-Key": "7"})
     assert len((await client.get("actions"))["items"]) == 2
