@@ -12,7 +12,7 @@ import pytest
 from bot.app.bootstrap import App
 from bot.contracts.interactions import Form, RequestSource, Response, list_param_names_of_field
 from bot.framework.buttons import EDIT_DRAFT_PATH
-from bot.framework.params import EntityParam
+from bot.framework.params import CLEARED, EntityParam
 from bot.framework.payloads import encode_payload
 from bot.frozen import frozen
 from bot.parse.parser import PreparedCommand
@@ -191,6 +191,8 @@ UNAVAILABLE_FORMS = {"group create", "group remap"}
 """The channel already has a group, and that has no deleted role. Other tests submit these forms."""
 PREVIEWED_DEFAULTS = {"poll open": {"votes": "after"}}
 """Discord's preview fills these empty fields with the group's default, and then posts what it has shown."""
+PREFILLED_FIELDS = {("group settings", "stakeholders")}
+"""These have a value in this group, so emptying them removes it."""
 DESTRUCTIVE_COMMANDS = ("member remove", "member leave", "group close", "privacy erase")
 """These run last, because Ana can do little afterwards."""
 
@@ -210,6 +212,8 @@ async def test_every_form_omits_empty_optional_fields(
     handled: list[tuple[str, str]] = []
     engine.on_command_handled = lambda path, outcome, seconds: handled.append((path, outcome))
 
+    cleared: set[tuple[str, str]] = set()
+
     async def submit_forms(path: str) -> bool:
         """Submit the open form and any that follow it. Return False if no form is open."""
         submitted: list[list[ModalField]] = []
@@ -224,6 +228,9 @@ async def test_every_form_omits_empty_optional_fields(
             filled = {param for name, value in values.items() if value for param in list_param_names_of_field(name)}
             # An unticked checkbox submits "no".
             empty = {list_param_names_of_field(name)[0] for name in values if not name.startswith("+")} - filled
+            removed = {name for name in empty if command.converted_values.get(name) is CLEARED}
+            cleared.update((path, name) for name in removed)
+            empty -= removed
             passed = {name: command.raw_arguments[name] for name in empty if command.raw_arguments.get(name)}
             defaults = {name: value for name, value in PREVIEWED_DEFAULTS.get(path, {}).items() if name in empty}
             assert passed == defaults, command.signature.path
@@ -268,4 +275,5 @@ async def test_every_form_omits_empty_optional_fields(
         else:
             unopened.add(path)
     assert unopened <= UNAVAILABLE_FORMS
+    assert cleared <= PREFILLED_FIELDS
     assert not [record.getMessage() for record in caplog.records if record.levelno >= logging.ERROR]
