@@ -1,0 +1,110 @@
+"""Who may vote in a poll or change it."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.errors import ErrorCode
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.new_groups import activate_group
+from tests.support.scenarios.proxies import grant_proxy
+from tests.support.scenarios.refusals import assert_refused
+
+OPEN_SCORED_POLL = '/poll "Grade the workshops" items:"Cables | Radio" method:score'
+
+
+async def test_outsider_is_asked_to_join_when_there_is_no_poll(world: World) -> None:
+    await create_group(world)
+    await assert_refused(world.get_actor("zoe"), "/poll recuse", "Only members")
+
+
+async def test_outsider_gets_no_calendar_file(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll "Tea?"')
+    await assert_refused(world.get_actor("zoe"), "/poll show P-1 section:calendar", "Only members can add this time")
+
+
+async def test_observer_cannot_answer_a_question(world: World) -> None:
+    ana, olga = await create_group(world, members={"ana": "government", "olga": "government role:observer"})
+    await ana.send('/ask "Who can review?"')
+    await assert_refused(olga, '/vote P-1 "I can"', "Only members with voting rights can answer.")
+
+
+async def test_observer_cannot_recuse_themselves(world: World) -> None:
+    ana, olga = await create_group(world, members={"ana": "government", "olga": "government role:observer"})
+    await ana.send('/poll "Tea?"')
+    await assert_refused(olga, "/poll recuse P-1 confirmed:yes", "you do not need to recuse yourself")
+
+
+async def test_newcomer_gains_no_vote_on_the_rules_by_rejoining(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await world.advance(days=15)
+    zoe = world.get_actor("zoe")
+    await zoe.send("/join government")
+    await activate_group(world)
+    await ana.send("/charter propose consent")
+    await zoe.send("/member leave confirmed:yes")
+    await zoe.send("/join government")
+    await assert_refused(zoe, "/vote P-1 yes", "You left the group during this poll.")
+
+
+async def test_applicant_has_no_vote(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/group settings joining:approved")
+    await ana.send('/poll "Tea?"')
+    zoe = world.get_actor("zoe")
+    await zoe.send("/join government")
+    await assert_refused(zoe, "/vote P-1 yes", "has not yet been approved")
+
+
+async def test_proposer_changes_the_deadline_only_once(world: World) -> None:
+    _, ben, *_ = await create_group(world)
+    await ben.send('/poll "Tea?"')
+    await ben.send('/poll extend P-1 "in 9 days" "Holidays"')
+    await assert_refused(ben, '/poll extend P-1 "in 10 days" "More holidays"', "Ask a facilitator to change it again.")
+
+
+async def test_former_facilitator_cannot_undo_the_hiding_of_an_option(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await ana.send("/member role @ben facilitator")
+    await ana.send('/poll "Lunch?" options:"Soup | Rice" binding:no add_options:yes closes:"in 2 days"')
+    await cleo.send('/poll add P-1 "Mud"')
+    await ana.send("/poll remove P-1 3")
+    await ben.send('/poll hide P-1 "Mud" reason:Rude')
+    await ana.send("/member role @ben member")
+    refused = await ben.click("Undo", expect="refusal")
+    assert "by its author or a facilitator" in refused.text
+    assert refused.error_code is ErrorCode.NOT_ALLOWED
+
+
+@pytest.mark.all_modules
+async def test_member_with_an_interest_in_every_item_gets_no_ballot(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send(f'{OPEN_SCORED_POLL} opens:"in 1 day"')
+    for item in ("P-1.1", "P-1.2"):
+        await ben.send(f'/disclose {item} interest "I proposed it."')
+    await world.advance(days=1)
+    await assert_refused(ben, "/vote P-1", "in which you have a conflict of interest")
+
+
+@pytest.mark.all_modules
+async def test_facilitator_cannot_enter_a_conflict_of_interest_for_a_member(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/member import "Kofi, civil society"')
+    await ana.send(OPEN_SCORED_POLL)
+    await assert_refused(
+        ana, '/vote P-1 "1=interest, 2=3" for:Kofi', "a conflict of interest on another member’s behalf"
+    )
+
+
+@pytest.mark.all_modules
+async def test_proxy_is_not_valid_across_the_stakeholder_groups_of_a_roll(world: World) -> None:
+    ana, _, _, dan, eve = await grant_proxy(world)
+    await activate_group(world)
+    await ana.send('/poll "Tea?"')
+    await ana.send("/member move @eve government")
+    await dan.send('/proxy @eve until:"31 january"')
+    await eve.send("/inbox")
+    await eve.click("Accept")
+    await assert_refused(eve, "/vote P-1 yes for:@dan", "represents a different stakeholder group in this poll")

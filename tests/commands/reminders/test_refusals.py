@@ -1,0 +1,35 @@
+"""Who may set and change reminders for others."""
+
+from __future__ import annotations
+
+from bot.errors import ErrorCode
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.refusals import assert_refused
+
+
+async def test_only_the_author_changes_the_recipients(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ben.send('/remind "Bring tea" "in 2 days" to:group')
+    await assert_refused(ana, "/reminder edit N-1 to:@cleo", "can change who receives it")
+
+
+async def test_only_a_recipient_mutes_a_reminder(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/remind "Bring tea" "every monday 10:00" to:@ben')
+    await assert_refused(ana, "/reminder mute N-1", "a reminder that someone has set for you")
+
+
+async def test_observer_cannot_remind_others(world: World) -> None:
+    _, olga = await create_group(world, members={"ana": "government", "olga": "government role:observer"})
+    await assert_refused(
+        olga, '/remind "Bring tea" "in 2 days" to:@ana', "Observers can only set reminders for themselves."
+    )
+
+
+async def test_member_of_two_groups_cannot_remind_others_without_choosing_one(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await create_group(world, name="Coffee", channel="#coffee")
+    refused = await ana.send_dm('/remind "Bring tea" "in 2 days" to:@ben', expect="refusal")
+    assert "To remind other people" in refused.text
+    assert refused.error_code is ErrorCode.MALFORMED
