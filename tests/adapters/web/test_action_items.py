@@ -155,5 +155,5 @@ async def test_dialogs_choose_assignees_and_preview_a_list(site: Site, amina: We
         await journey.press("Paste a list")
         await journey.fill("Action items", "Amina to draft the licence text by Friday\nUpdate the website")
         await journey.press("Preview")
-        await check_screen_size(journey.page, 75, 3)
+        await check_screen_size(journey.page, 75, 4)
         await expect(journey.sheet.get_by_role("row")).to_have_count(3)

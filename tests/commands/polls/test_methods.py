@@ -147,7 +147,7 @@ async def test_hum_without_options_uses_yes_and_no(world: World) -> None:
 async def test_availability_poll_closes_before_its_earliest_slot(world: World) -> None:
     ana, *_ = await add_five_members(world)
     command = '/poll "When?" method:availability options:"4 december 14:00 | 5 december 14:00"'
-    assert "by Thu 3 Dec, 14:00." in (await ana.send(command)).get_post()
+    assert "Closes Thu 3 Dec, 14:00." in (await ana.send(command)).get_post()
     for line in (f'{command} closes:"5 december" allow_duplicate:yes', '/poll P-1 extend "6 december" "late"'):
         assert "Some proposed meeting times are earlier than the poll’s deadline." in (await ana.send(line)).text
 
