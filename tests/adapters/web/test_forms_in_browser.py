@@ -73,12 +73,12 @@ async def test_enter_moves_to_the_next_option_instead_of_posting(chair: WebClien
 
 async def test_pasted_lines_become_rows(chair: WebClient, browser: Browser) -> None:
     async with open_journey(browser, chair, f"{NEW_POLL_PATH}?method=choice") as journey:
+        await journey.page.get_by_text("More options").press("Enter")
         await journey.page.get_by_label("Background").fill("Nairobi\nGeneva\nLima")
         for keys in ("Control+a", "Control+x"):
             await journey.page.keyboard.press(keys)
         await journey.page.get_by_role("textbox", name="Options: 1").press("Control+v")
         await expect(journey.page.get_by_role("textbox", name="Options: 3")).to_have_value("Lima")
-        await journey.page.get_by_text("More options").press("Enter")
         await journey.check_page()
 
 
