@@ -364,8 +364,8 @@ def _find_trailing_date(task: str) -> _Part | None:
         date = ending.strip("()[]")
         # In "section 4.2" and "chapter 3 tomorrow", the number belongs to the task.
         is_numbering = re.fullmatch(r"[\d.-]{1,7}", first) and (not rest or is_unambiguous_date(" ".join(rest)))
-        if not is_numbering and is_date_or_recurrence(date):
-            is_set_off = first[0] in "([" or previous[-1] in ",-–—" or is_mention(previous)
+        is_set_off = first[0] in "([" or previous[-1] in ",-–—" or is_mention(previous)
+        if (not is_numbering and is_date_or_recurrence(date)) or (is_set_off and is_next_meeting(date)):
             is_topic = previous.casefold() in _TOPIC_WORDS or first.casefold() in _TOPIC_WORDS | {"by"}
             return None if is_topic else _Part(f" {ending}" if is_set_off else "", "due", date)
     return None

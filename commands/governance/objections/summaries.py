@@ -23,7 +23,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
     )
     for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
         first, *others = poll_objections
-        text = cards.format_unanswered_count(1 + len(others))
+        text = Text("A dispute is open.") if first.is_dispute else cards.format_unanswered_count(1 + len(others))
         card = ("poll card", first.poll.key)
         yield SummaryItem(
             first.poll.closes_at,

@@ -15,12 +15,13 @@ from commands.optional.meetings.views import cards
 from storage.members import people
 from storage.optional.meetings import meetings, speakers
 from storage.optional.meetings.meetings import MeetingStatus
+from storage.optional.meetings.minutes import list_write_up_times
 from storage.session import UnitOfWork
 
 _MAX_MEETING_DATES = 130
 """How many meetings are foreseen, which covers two years of weekly ones."""
-_MEETING_LOOKBACK = timedelta(days=7)
-"""How long before a digest's period a meeting that ends in it may have started."""
+_MEETING_LOOKBACK = timedelta(days=90)
+"""How long before a digest's period a meeting that is written up in it may have started."""
 
 
 def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
@@ -63,13 +64,13 @@ def summarize_for_digest(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
 
 
 def list_minutes_digest_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield a digest line for the minutes of each meeting that ended in the period."""
-    for meeting in meetings.list_starting_after(context.tx, context.group.id, context.since - _MEETING_LOOKBACK):
-        if meeting.state == MeetingStatus.ENDED and meeting.ended_at and meeting.ended_at > context.since:
+    """Yield a digest line for the minutes of each meeting that ended, or was first written up, in the period."""
+    for meeting, written_at in list_write_up_times(context.tx, context.group.id, context.since - _MEETING_LOOKBACK):
+        if written_at > context.since:
             minutes = compile_minutes(context.registry, context.tx, meeting)
             if not minutes.is_empty:
                 label = Text("Minutes of {day}", day=ShortDay(meeting.starts_at))
-                yield SummaryItem(meeting.ended_at, minutes.format_summary(), label=label, short_id=meeting.short_id)
+                yield SummaryItem(written_at, minutes.format_summary(), label=label, short_id=meeting.short_id)
 
 
 def summarize_for_pinned_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:

@@ -3,15 +3,19 @@
 import json
 import re
 from collections.abc import Collection
+from datetime import datetime
 
-from sqlmodel import Field, select
+import sqlalchemy as sa
+from sqlmodel import Field, col, func, select
 
 from bot.ids import ParticipantNumber
 from storage import audit
 from storage.db.base import Model, RetainedText
 from storage.db.session import Session
 from storage.groups.tables import Membership
-from storage.optional.meetings.meetings import Meeting
+from storage.optional.audit_kinds import MeetingAudit
+from storage.optional.meetings.meetings import Meeting, MeetingStatus
+from storage.polls.polls import Poll
 
 _JOINED_NAMES = re.compile(r'(?<="assignees":)"(?!\\u0002)(?:[^"\\]|\\.)*"')
 """Versions 0.1.0 and 0.2.0 stored the assignees of a shared action item as one text, without placeholders."""
@@ -36,6 +40,30 @@ def add_minutes(session: Session, meeting_id: int, text: str, public_text: str) 
 def find_minutes(session: Session, meeting_id: int) -> ApprovedMinutes | None:
     """Return a meeting's approved minutes, or None if they are not approved yet or were empty."""
     return session.get(ApprovedMinutes, meeting_id)
+
+
+def list_write_up_times(session: Session, group_id: int, since: datetime) -> list[tuple[Meeting, datetime]]:
+    """List the ended meetings that started after `since`, each with the time from which it had minutes.
+
+    That is its end, unless its first attendee, note, action item or record was entered later.
+    """
+    entry = audit.AuditEntry
+    first_entry = select(func.min(col(entry.created_at))).where(
+        entry.group_id == group_id,
+        col(entry.subject) == "M-" + sa.cast(col(Meeting.number), sa.Text),
+        col(entry.kind).in_([MeetingAudit.ATTENDED, MeetingAudit.NOTE_ADDED, MeetingAudit.ACTION_ITEM_ADDED]),
+    )
+    first_record = select(func.min(col(Poll.opens_at))).where(
+        Poll.group_id == group_id, Poll.meeting_number == Meeting.number
+    )
+    query = select(Meeting, first_entry.scalar_subquery(), first_record.scalar_subquery()).where(
+        Meeting.group_id == group_id, Meeting.state == MeetingStatus.ENDED, Meeting.starts_at > since
+    )
+    return [
+        (meeting, max(meeting.planned_at, meeting.ended_at, min(filter(None, times), default=meeting.ended_at)))
+        for meeting, *times in session.exec(query.order_by(col(Meeting.starts_at)))
+        if meeting.ended_at
+    ]
 
 
 def find_legacy_name(session: Session, approval: audit.AuditEntry, began_seq: int, number: int) -> str | None:

@@ -46,7 +46,9 @@ def show_agenda(ctx: Context, command: ShowAgenda) -> Reply:
 
 @router.command()
 def show_latest_minutes(ctx: Context, command: ShowLatestMinutes) -> Reply:
-    """Show the minutes of the most recent meeting."""
+    """Show the minutes of the given or most recent meeting. One that has not ended shows its agenda."""
+    if command.meeting:
+        return details.describe_meeting(ctx, command.meeting)
     for meeting in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.visible_since):
         return details.describe_meeting(ctx, meeting)
     raise CommandError(Text("There are no minutes yet. Minutes are created when a meeting is adjourned."))

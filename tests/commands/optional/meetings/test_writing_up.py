@@ -257,3 +257,61 @@ async def test_erasure_reaches_the_names_that_earlier_versions_joined(world: Wor
     await ben.send("/privacy erase", expect="prompt")
     await ben.click("Erase my data")
     assert "ben" not in await world.read_db(lambda tx: tx.get_one(ApprovedMinutes, 1).text)
+
+
+async def test_minutes_are_shown_by_id(members: list[Actor]) -> None:
+    ana = members[0]
+    await ana.send('/meet "Plenary" "3 days ago at 9am" confirmed:yes')
+    await ana.send('/minutes add M-1 "We want beds."')
+    await ana.send(PAST_MEETING)
+
+    assert "We want beds." in (await ana.send("/minutes M-1")).text
+    assert "We want beds." not in (await ana.send("/minutes")).text
+
+
+async def test_next_meeting_is_a_date_if_set_off_from_a_pasted_task(world: World, members: list[Actor]) -> None:
+    ana = members[0]
+    await ana.send("/meet thursday 14:00")
+
+    await ana.send("/action import map towers, next meeting | pay (next meeting) | plan next meeting confirmed:yes")
+
+    added = await list_audit_facts(world, "action.added")
+    assert [str(facts.get("due")).startswith("2026-12-03") for facts in added] == [True, True, False]
+    assert "towers," not in (await ana.send("/action show A-1")).text
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("command", ['/minutes add M-1 "We met."', "/meeting rsvp M-1 present"])
+async def test_late_minutes_reach_one_digest(world: World, members: list[Actor], command: str) -> None:
+    ana, ben, *_ = members
+    await ana.send(PAST_MEETING)
+    await world.advance(days=14)
+
+    await ben.send(command)
+    assert "Minutes of Mon 30 Nov" in "".join((await world.advance(days=7)).list_dms("ana"))
+
+    await ben.send('/minutes add M-1 "We want beds."')
+    assert "Minutes of" not in "".join((await world.advance(days=7)).list_dms("ana"))
+
+
+async def test_digest_lists_a_meeting_instead_of_its_time_poll(world: World, members: list[Actor]) -> None:
+    ana, ben, *_ = members
+    await ana.send('/meet "Plenary" 10 december 14:00 or 11 december 14:00')
+    await ana.send('/poll extend P-1 "6 december 22:00" "Some are away"')
+    await ben.send("/vote P-1 1")
+
+    (digest,) = [text for text in (await world.advance(days=7)).list_dms("ana") if "Your week" in text]
+
+    assert digest.count("Plenary") == 1, digest
+
+
+async def test_agenda_and_digest_name_a_dispute(members: list[Actor]) -> None:
+    ana, ben, cleo, _ = members
+    await ana.send("/meet thursday 14:00")
+    await ana.send('/agreed "Rent the hall" present:all')
+    await ben.send('/object P-1 "We only asked for a price."')
+
+    assert "A dispute is open." in (await cleo.send("/agenda")).text
+    assert "A dispute is open." in (await ben.send("/digest")).text
+    for member in members:
+        assert "objection" not in (await member.send("/digest")).text
