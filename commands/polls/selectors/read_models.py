@@ -259,5 +259,5 @@ def summarize_open_polls(ctx: Context, rows: Sequence[Poll]) -> list[schemas.Ope
     by_poll = summarize_objections_by_poll(ctx.tx, rows) if rows else {}
     return [
         schemas.OpenPollSummary(**dict(summary), open_objection_count=len(by_poll[poll.id].open_short_ids))
-        for poll, summary in zip(rows, summarize_polls(ctx, rows), strict=True)
+        for poll, summary in zip(rows, summarize_polls(ctx, list(rows)), strict=True)
     ]
