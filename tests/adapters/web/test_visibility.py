@@ -46,9 +46,10 @@ gil: /meeting rsvp M-2 apologies
 ana: /meeting adjourn
 +0
 ana: /meet "in 1 hour"
+ana: /minutes approve M-2 confirmed:yes
 +1
 """
-"""`+24` advances the clock by 24 hours and then crawls. The last step approves the first minutes."""
+"""`+24` advances the clock by 24 hours and then crawls."""
 _LEAK = re.compile(
     rf"{PRIVATE_WORD}|Apologies|\b{ABSENT_MEMBER}\b|(?:majority|against|no)\b[^.<]{{0,20}}\b{SOLO_STAKEHOLDER}|\byes\W{{1,6}}3\b",
     re.IGNORECASE,
@@ -135,7 +136,7 @@ async def test_private_information_never_appears_in_public(world: World) -> None
     assert not problems, "\n".join(problems)
 
     minutes = outputs["/clocks/M-2"]
-    assert "Approved " in minutes
+    assert "as approved" in minutes
     assert "Move the clock?" in minutes
     assert "Item added before the group became public" in minutes
     member_view = (await world.get_actor("ana").send("/meeting show M-2")).text
