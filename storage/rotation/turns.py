@@ -424,7 +424,7 @@ def cancel_swap_requests(session: Session, turn_id: int) -> None:
 def list_turn_titles(session: Session, group_id: int) -> list[EntityTitle]:
     """List a group's turns by their roles, newest first."""
     query = select(Turn.number, Rotation.role, _IS_UNFINISHED).where(
-        Turn.group_id == group_id, Turn.rotation_id == Rotation.id
+        Turn.group_id == group_id, Rotation.group_id == group_id, Turn.rotation_id == Rotation.id
     )
     return [
         EntityTitle(format_short_id("T", number), text, is_open)
