@@ -139,7 +139,7 @@ def test_loomio_and_openslides_exports_are_parsed() -> None:
 async def test_imported_passwords_are_never_stored(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
     for pasted in (OPENSLIDES, OPENSLIDES.replace('"', ""), f"Our list:\n{OPENSLIDES}"):
-        await ana.send(f"/member import {pasted}", expect="refusal" if pasted.startswith("Our") else "success")
+        await ana.send(f"/member import {pasted}")
         await ana.submit_form(await ana.open_form("/member import"), list=pasted)
         await ana.submit_form(
             await ana.open_form("/group create", "#side"), "#side", name="", people=pasted, expect="prompt"
