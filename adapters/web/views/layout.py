@@ -43,7 +43,8 @@ STYLESHEET = re.sub(
 )
 """The stylesheet without comments and needless spaces, which are a tenth of its compressed size."""
 STYLESHEET_URL = f"/static/app.css?v={sha256(STYLESHEET).hexdigest()[:12]}"
-SCRIPT = (STATIC_DIR / "app.js").read_bytes()
+SCRIPT = re.sub(rb"(?m)^ *(//.*|/\*\*.*\*/)$", b"", (STATIC_DIR / "app.js").read_bytes())
+"""The script without comments that fill a line. Its line numbers remain those of the source."""
 
 TEMPLATES: Final = create_environment("adapters.web", *list_plugin_packages())
 _GLOBALS: Final[dict[str, Any]] = {
