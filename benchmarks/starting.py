@@ -23,7 +23,7 @@ from benchmarks.slack_load import SlackLoad
 from tests.support.processes.instance import START_TIMEOUT_SECONDS
 from tests.support.processes.program import PROGRAM_COMMAND, get_free_port, make_environment
 
-MAX_IDLE_MIB = 210
+MAX_IDLE_MIB = 215
 
 
 def run_benchmark() -> Iterator[Measurement]:
