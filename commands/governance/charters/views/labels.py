@@ -58,7 +58,7 @@ _NO = Text("no")
 _SILENCE: Final = {
     NonResponsePolicy.NO_EFFECT: Text("has no effect on the result"),
     NonResponsePolicy.ASSENT: Text("counts as agreement, but never towards a quorum"),
-    NonResponsePolicy.NO_OBJECTION: Text("counts as not objecting, but at least one member must actively agree"),
+    NonResponsePolicy.NO_OBJECTION: Text("does not count as an objection"),
     NonResponsePolicy.AGAINST: Text("counts as a vote against"),
     NonResponsePolicy.FACILITATOR_ASKS: Text("the facilitator asks each member directly"),
     NonResponsePolicy.RANKED_LAST: Text("unranked options are ranked last"),
