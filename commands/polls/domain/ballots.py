@@ -44,6 +44,8 @@ _DISPLAY_NAMES: Final = {CAN_LIVE_WITH: "i can live with it"} | {
     step: step.rpartition("-")[2] for step in (*AGREEMENT_GRADIENT_STEPS, *FIST_TO_FIVE_STEPS)
 }
 """Ballot labels of the choices that are stored under a different name."""
+_SUPPORT_PHRASES: Final = ("+1", "support", "i support", "i agree", "agreed", "in favour", "in favor")
+"""Further ways to agree in a poll that asks for objections."""
 _NUMBER_LIST: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"
 
 
@@ -133,8 +135,8 @@ def _parse_fixed_choice(method: VotingMethod, text: str, labels: Sequence[str]) 
             text, choice
         ):
             return choice
-    is_plus_one = normalize_without_emoji_or_punctuation(text) == "+1"
-    if OBJECT in choices and (is_plus_one or matches_fixed_choice(text, YES) or matches_fixed_choice(text, AGREE)):
+    is_support = normalize_without_emoji_or_punctuation(text) in _SUPPORT_PHRASES
+    if OBJECT in choices and (is_support or matches_fixed_choice(text, YES) or matches_fixed_choice(text, AGREE)):
         return method.traits.choices_in_favor[0]
     raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, choices)
 
