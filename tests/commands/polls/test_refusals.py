@@ -108,3 +108,19 @@ async def test_proxy_is_not_valid_across_the_stakeholder_groups_of_a_roll(world:
     await eve.send("/inbox")
     await eve.click("Accept")
     await assert_refused(eve, "/vote P-1 yes for:@dan", "represents a different stakeholder group in this poll")
+
+
+@pytest.mark.parametrize("has_rejoined", [False, True])
+async def test_new_observer_votes_only_in_polls_that_were_open(world: World, has_rejoined: bool) -> None:
+    ana, ben, *_ = await create_group(world)
+    await activate_group(world)
+    await ana.send('/poll "Tea?"')
+    if has_rejoined:
+        await ben.send("/member leave confirmed:yes")
+        await ben.send("/join government role:observer")
+    else:
+        await ana.send("/member role @ben observer")
+    await world.advance(minutes=1)
+    await ana.send('/poll "Coffee?"')
+    await ben.send("/vote P-1 yes")
+    await assert_refused(ben, "/vote P-2 yes", "Observers cannot vote")
