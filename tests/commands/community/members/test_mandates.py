@@ -9,6 +9,7 @@ import pytest
 from bot.contracts.interactions import Form
 from bot.domain.members import Role
 from tests.support.harness import Actor, Expectation, InteractionResult, World
+from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import read_memberships
 from tests.support.scenarios.offices import (
     advance_past_poll,
@@ -393,3 +394,9 @@ async def test_removing_several_members_needs_confirmation_and_can_be_undone(
     assert len(await read_memberships(world)) == 6
     await ana.click("Undo")
     assert set(await read_memberships(world)) == everybody
+
+
+async def test_administrator_has_no_membership_to_show(world: World) -> None:
+    await create_group(world)
+    refused = await send_as_administrator(world.get_actor("root"), "/member show", expect="refusal")
+    assert "You are not a member of Tea." in refused.text

@@ -90,6 +90,8 @@ async def test_parent_and_subgroup_read_but_do_not_edit_each_other_s_resources(w
     assert "Shared by Council" in (await dan.send("/library", TEAM)).text
     for line in ('/glossary edit "Model law" "Ours now"', '/glossary remove "Model law"'):
         await ana.send(line, expect="refusal")
+    items = (await run_query(ana, "library"))["items"]
+    assert {item["title"]: bool(item["actions"]) for item in items} == {"Charter": True, "Model law": False}
     await ana.send('/subgroup remove "Drafting team"')
     await dan.send("/subgroup list", TEAM)
     assert "Model law" not in (await ana.send("/library")).text
