@@ -60,6 +60,14 @@ def get_attendee_numbers(session: Session, poll_id: int) -> set[ParticipantNumbe
     )
 
 
+def find_presence(session: Session, poll_id: int, number: ParticipantNumber) -> bool | None:
+    """Return whether a record lists a participant as present, or None if it lists nobody."""
+    anybody = sa.exists().where(col(AgreementAttendee.poll_id) == poll_id)
+    query = sa.select(anybody, anybody.where(col(AgreementAttendee.participant_number) == number))
+    has_attendees, is_listed = session.exec(query).one()
+    return is_listed if has_attendees else None
+
+
 def set_attendees(session: Session, group_id: int, poll_id: int, numbers: Iterable[ParticipantNumber]) -> None:
     """Replace the list of those present."""
     delete_rows(session, AgreementAttendee, col(AgreementAttendee.poll_id) == poll_id)

@@ -11,7 +11,7 @@ from commands.polls.domain.consensus import can_pass_unless_objected
 from commands.polls.domain.details import CallToVote, is_in_last_call
 from commands.polls.selectors.counts import list_awaited_groups
 from commands.polls.selectors.reach import list_last_call_groups
-from commands.polls.selectors.records import get_record_details
+from commands.polls.selectors.records import get_record_needs
 from commands.polls.selectors.versions import find_amendment
 from storage.audit import get_participant_name
 from storage.members import people
@@ -63,18 +63,20 @@ def get_call_to_vote(
     poll_ids = tuple(listed.id for listed in batch)
     is_promised = poll.is_record or (can_pass_unless_objected(poll) and not poll.item_count)
     list_changes = partial(poll_changes.list_changes_by_poll, tx, poll_ids)
+    # A record's notice names no groups, so its attendance need not be read for each voter.
+    list_silent = list_last_call_groups if poll.is_record and ignores_vote else list_unheard_groups
     return CallToVote(
         poll=poll,
         group=people.get_group(tx, poll.group_id),
         proposer_name=get_participant_name(tx, poll.group_id, poll.proposer_number),
         changes=tx.read_once((CallToVote, poll_ids), list_changes)[poll.id] if has_news else (),
-        silent_names=list_unheard_groups(tx, poll),
+        silent_names=list_silent(tx, poll),
         voter=voter,
         amendment=find_amendment(tx, poll, voter),
         entered_by_name=get_participant_name(tx, poll.group_id, entered_by),
         represented_name=get_participant_name(tx, poll.group_id, represented),
         is_blocked=is_promised and bool(summarize_objections_by_poll(tx, batch)[poll.id].open_short_ids),
-        record=get_record_details(tx, poll) if poll.is_record else None,
+        record=get_record_needs(tx, poll) if poll.is_record else None,
     )
 
 

@@ -1,0 +1,49 @@
+"""In a large group, the work for one notice of a record does not grow with the roll."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from sqlite3 import Cursor
+
+import pytest
+import sqlalchemy as sa
+
+from commands.polls.selectors import records
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+
+
+@contextmanager
+def record_rows() -> Iterator[list[object]]:
+    """Yield a list that receives each row that SQLite returns in the block."""
+    rows: list[object] = []
+
+    def record(_: object, row: object) -> object:
+        rows.append(row)
+        return row
+
+    def watch(cursor: Cursor, *_: object) -> None:
+        cursor.row_factory = record
+
+    sa.event.listen(sa.Engine, "do_execute", watch)
+    try:
+        yield rows
+    finally:
+        sa.event.remove(sa.Engine, "do_execute", watch)
+
+
+@pytest.mark.sqlite
+async def test_notice_reads_no_more_rows_for_a_larger_roll(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(records, "MAX_ROLL_COUNTED_FOR_NOTICES", 3)
+    ana, ben, *_ = await create_group(world)
+    counts = []
+    for number in (1, 2):
+        await world.get_actor(f"new{number}").send("/join government")
+        receipt = await ana.send(f'/agreed "Rent hall {number}" present:all')
+        assert "may become final" in receipt.text
+        with record_rows() as rows:
+            await world.dispatch(ben.make_request("/inbox"))
+        counts.append(len(rows))
+        await ana.click("Undo")
+    assert 0 < counts[1] <= counts[0]
