@@ -16,6 +16,7 @@ from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for
 from bot.framework.form_limits import MAX_CHECKBOXES
 from bot.framework.modules import Module
+from bot.framework.signature import GROUP_PARAM
 from bot.i18n import StakeholderName, Text
 from bot.i18n.catalog import negotiate_language
 from bot.parse.member_lists import PastedMemberList
@@ -171,7 +172,8 @@ def customize_settings_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
         CommandError: The public page is to be removed, which needs confirmation.
     """
     group = ctx.group
-    if arguments.get("public") is False and group.public_from is not None:
+    is_only_setting = arguments.keys() <= {"public", GROUP_PARAM}  # The button would drop any others.
+    if is_only_setting and arguments.get("public") is False and group.public_from is not None:
         warning = Text(
             "Remove the public page? Existing links to its content will stop working permanently, even if"
             " you make the group public again."
