@@ -5,7 +5,7 @@ elections, vacancies and rotation turns.
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
@@ -91,38 +91,60 @@ def require_free_seats(
 ) -> None:
     """Check that adding voters, or moving them to another stakeholder group, exceeds no limit at `now`.
 
-    `voters` has the current membership, if any, and the new details of each person who is to vote. A voter's new
-    region or employer is a fact, and is never refused.
-
     Raises:
         CommandError: There is no room for them.
     """
+    for reason in explain_missing_seats(tx, group_id, now, dict(enumerate(voters))).values():
+        raise CommandError(reason)
+
+
+def explain_missing_seats(
+    tx: UnitOfWork, group_id: int, now: datetime, voters: Mapping[int, tuple[Member | None, SeatHolder]]
+) -> dict[int, LazyText]:
+    """Fill the seats that are free at `now` in order, and return why each remaining voter has none, by their key.
+
+    `voters` has the current membership, if any, and the new details of each person who is to vote. A voter's new
+    region or employer is a fact, and is never refused.
+    """
     if not (limits := list_seat_limits(tx, group_id)):
-        return
+        return {}
     holders = get_seat_holders(tx, group_id, now)
-    newcomers = []
-    moves = []
-    for member, wanted in voters:
+    total_seats = len(holders)
+    applicants = {}
+    for key, (member, wanted) in voters.items():
         if member is None or member.id not in holders:
-            newcomers.append(wanted)
+            applicants[key] = wanted
+            total_seats += 1
         elif wanted.stakeholder_id == member.stakeholder_id:
             holders[member.id] = wanted
         else:
             holders[member.id] = wanted._replace(stakeholder_id=None)
-            moves.append(SeatHolder(wanted.stakeholder_id))
-    total_seats = len(holders) + len(newcomers)
-    if shortages := list_shortages(limits, [*holders.values()], [*newcomers, *moves], total_seats):
-        raise CommandError(
-            Plural(
-                "{stakeholder} is limited to {n} seat, but this change would bring its total to"
-                " {requested}. A coordinator can raise the limit.",
-                "{stakeholder} is limited to {n} seats, but this change would bring its total to"
-                " {requested}. A coordinator can raise the limit.",
-                n=shortages[0].max_seats,
-                stakeholder=format_name(shortages[0]),
-                requested=shortages[0].wanted_seats,
-            )
-        )
+            applicants[key] = SeatHolder(wanted.stakeholder_id)
+    shortages_by_index = defaultdict[int, list[SeatShortage]](list)
+    for shortage in list_shortages(limits, [*holders.values()], [*applicants.values()], total_seats):
+        for index in shortage.applicant_indexes:
+            shortages_by_index[index].append(shortage)
+    filled = Counter[tuple[SeatLimitKind, str]]()
+    reasons = {}
+    for index, key in enumerate(applicants):
+        shortages = shortages_by_index[index]
+        if full := [shortage for shortage in shortages if filled[shortage.kind, shortage.name] >= shortage.free_seats]:
+            reasons[key] = _format_shortage(full[0])
+        else:
+            filled.update((shortage.kind, shortage.name) for shortage in shortages)
+    return reasons
+
+
+def _format_shortage(shortage: SeatShortage) -> LazyText:
+    return Plural(
+        "{stakeholder} is limited to {n} seat, but this change would bring its total to"
+        " {requested}. A coordinator can raise the limit.",
+        "{stakeholder} is limited to {n} seats, but this change would bring its total to"
+        " {requested}. A coordinator can raise the limit.",
+        n=shortage.max_seats,
+        stakeholder=format_name(shortage),
+        requested=shortage.wanted_seats,
+    )
 
 
 def list_candidate_shortages(

@@ -111,6 +111,28 @@ async def test_seats_by_region(world: World) -> None:
     assert "vacant" not in (await sec.send("/member list")).text
 
 
+@pytest.mark.parametrize(
+    ("limits", "left_out"),
+    [("region North 2", "z"), ("region North 2, organisation 1", "x"), ("region North 30%", "yz")],
+)
+async def test_list_fills_the_free_seats_in_order(world: World, limits: str, left_out: str) -> None:
+    """30% would be two seats with everybody on the list, but is one without those who have none."""
+    sec, *_ = await create_group(world, name="Advisory group", members=ADVISERS)
+    await sec.send(f'/group settings seats:"{limits}"')
+
+    preview = await sec.send(
+        "/member import @x1, government, member, North, Acme | @y1, government, member, North"
+        " | @z1, government, member, North | @o1, government, observer, North"
+    )
+    receipt = await sec.click("Save")
+
+    members = (await sec.send("/member list")).text
+    for letter in "xyzo":
+        assert (f"{letter}1" in members) != (letter in left_out)
+        for reply in (preview, receipt):
+            assert (f"no seat for {letter}1" in reply.text) == (letter in left_out)
+
+
 @pytest.mark.parametrize("is_removed", [False, True])
 async def test_undo_does_not_restore_a_seat_that_was_filled(world: World, is_removed: bool) -> None:
     sec, *_ = await create_group(world, name="Advisory group", members=ADVISERS)
