@@ -174,7 +174,11 @@ def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
         sections=corrections if view.is_empty else sections + corrections,
         text=ctx.localize(view.format_full_text()),
     )
-    return {"minutes": minutes, "actions": list_allowed_actions(ctx, details.list_correction_buttons(ctx, view))}
+    buttons = [*details.list_correction_buttons(ctx, view)]
+    added = [AgendaEntry(cards.format_item_title(item), item) for item in view.agenda_items if item.author_number]
+    if meeting.approved_at is None and agenda.can_change_agenda_items(ctx, meeting, added):
+        buttons += cards.make_item_buttons(meeting)
+    return {"minutes": minutes, "actions": list_allowed_actions(ctx, buttons)}
 
 
 def _describe_cancelled(ctx: Context, meeting: Meeting) -> dict[str, object]:

@@ -27,19 +27,19 @@ def undo_add_items(ctx: Context, saved: agenda.AddedAgendaItems) -> Reply:
 
 
 @router.command(
-    guards={"meeting": permissions.require_can_add_item},
+    guards={"meeting": permissions.require_minutes_editable},
     is_implied_target=permissions.is_in_session,
     customize_form=forms.prefill_last_agenda,
     undo=undo_add_items,
 )
 def add_agenda_items(ctx: Context, command: commands.AddAgendaItem) -> Reply:
-    """Add items to the agenda. Undo is offered until the meeting begins, when the agenda is numbered."""
+    """Add items to the agenda. Undo is not offered during the meeting, when people rely on their numbers."""
     meeting = command.meeting
     added = agenda.add_agenda_items(ctx, command)
     title = Bold(cards.format_meeting_title(meeting, ctx.group.name))
     return Reply.from_text(
         Plural("{n} item added to {title}.", "{n} items added to {title}.", n=len(added.text_seqs), title=title),
-        *(() if meeting.began_at else make_undo_buttons(ctx, commands.AddAgendaItem, added)),
+        *(() if permissions.is_in_session(ctx, meeting) else make_undo_buttons(ctx, commands.AddAgendaItem, added)),
         replace(cards.make_details_button(meeting), label=Text("View agenda")),
     )
 

@@ -18,6 +18,7 @@ from commands.common.context import Context
 from commands.optional.meetings import permissions
 from commands.optional.meetings.commands import MAX_AGENDA_ITEM_LENGTH, AddAgendaItem, EditAgendaItem, RemoveAgendaItem
 from commands.optional.meetings.selectors import agenda
+from commands.optional.meetings.selectors.minutes import is_item_minuted
 from commands.optional.meetings.views import cards
 from storage import audit
 from storage.account import change_notices, notifications
@@ -59,45 +60,57 @@ def add_agenda_items(ctx: Context, command: AddAgendaItem) -> AddedAgendaItems:
 
 
 def undo_added_items(ctx: Context, meeting: Meeting, saved: AddedAgendaItems) -> None:
-    """Remove the items that one command added, unless one has been reworded or removed, or the meeting has begun."""
+    """Remove the items that one command added, unless one has been reworded or removed."""
+    _require_can_undo(ctx, meeting, saved.text_seqs[0])
     items = [item for item in agenda_items.list_for_meeting(ctx.tx, meeting.id) if item.text_seq in saved.text_seqs]
-    if meeting.state != MeetingStatus.PLANNED or len(items) < len(saved.text_seqs):
+    if len(items) < len(saved.text_seqs):
         raise undo_conflict_error()
     for item in items:
         audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_REMOVED, meeting, _make_audit_facts(ctx, item))
-        ctx.tx.delete(item)
+        _delete_item(ctx, meeting, item)
     _refresh_cards(ctx, meeting)
 
 
 def _add_item(ctx: Context, command: AddAgendaItem, title: str) -> int:
-    """Add an item to the agenda, and return the number of its audit entry.
-
-    During the meeting it goes before any other business, unless that has already been taken up.
-    """
-    tx = ctx.tx
+    """Add an item to the agenda, and return the number of its audit entry."""
     meeting = command.meeting
-    items = agenda_items.list_for_meeting(tx, meeting.id)
-    position = 0
-    other_business = next((item for item in items if item.is_other_business), None)
-    if other_business is not None and other_business.taken_up_at is not None:
-        # Notes on any other business keep their position.
-        position = items[-1].position + 1
-    elif other_business is not None:
-        position = other_business.position
-        other_business.position = position + 1
     seq = audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_ADDED, meeting, text=title)
-    tx.add(
-        AgendaItem(
-            group_id=meeting.group_id,
-            meeting_id=meeting.id,
-            position=position,
-            author_number=ctx.membership.participant_number,
-            text_seq=seq,
-            duration_minutes=command.minutes or None,
-        )
+    item = AgendaItem(
+        group_id=meeting.group_id,
+        meeting_id=meeting.id,
+        author_number=ctx.membership.participant_number,
+        text_seq=seq,
+        duration_minutes=command.minutes or None,
     )
-    _refresh_cards(ctx, meeting)
+    _append_item(ctx, meeting, item)
     return seq
+
+
+def _append_item(ctx: Context, meeting: Meeting, item: AgendaItem) -> None:
+    """Store an item as the last one before any other business, or after that if the minutes refer to it."""
+    if meeting.began_at:
+        *others, last = agenda_items.list_for_meeting(ctx.tx, meeting.id)
+        item.position = last.position + 1
+        is_under_discussion = last.taken_up_at and not meeting.ended_at
+        if last.is_other_business and not (is_under_discussion or is_item_minuted(ctx.tx, meeting, last)):
+            item.position, last.position = last.position, item.position
+        if meeting.ended_at and any(other.taken_up_at and other.position > 1 for other in (*others, last)):
+            item.taken_up_at = meeting.began_at  # It would otherwise count as not reached, and be carried over.
+    ctx.tx.add(item)
+    _refresh_cards(ctx, meeting)
+
+
+def _delete_item(ctx: Context, meeting: Meeting, item: AgendaItem) -> None:
+    if meeting.began_at and is_item_minuted(ctx.tx, meeting, item):
+        raise CommandError(Text("The minutes refer to “{topic}”, so it can only be reworded.", topic=item.text))
+    ctx.tx.delete(item)
+
+
+def _require_can_undo(ctx: Context, meeting: Meeting, seq: int) -> None:
+    """Check that the agenda can be edited, and that the meeting has not begun since the audit entry `seq`."""
+    if meeting.state == MeetingStatus.CANCELLED or seq < (meeting.began_seq or 0):
+        raise undo_conflict_error()
+    permissions.require_agenda_editable(ctx, meeting)
 
 
 def edit_agenda_item(ctx: Context, command: EditAgendaItem) -> None:
@@ -110,6 +123,8 @@ def edit_agenda_item(ctx: Context, command: EditAgendaItem) -> None:
     item = _get_editable_item(ctx, meeting, command.item)
     if command.position and not permissions.can_manage_meeting(ctx, meeting):
         raise permission_denied_error(Text("Only a facilitator or coordinator can do this."))
+    if command.position and meeting.began_at:  # Notes refer to items by their position.
+        raise invalid_argument_error("position", Text("Agenda items can be reordered only before the meeting."))
     items = list(agenda_items.list_for_meeting(tx, meeting.id))
     others = [other for other in items if other.id != item.id]
     if command.text:
@@ -159,7 +174,7 @@ def remove_agenda_item(ctx: Context, command: RemoveAgendaItem) -> tuple[AgendaI
     )
     assert item.author_number is not None, "only added items can be changed"
     assert item.text_seq is not None
-    ctx.tx.delete(item)
+    _delete_item(ctx, meeting, item)
     _refresh_cards(ctx, meeting)
     change_notices.add_change_notice(
         ctx,
@@ -173,10 +188,11 @@ def remove_agenda_item(ctx: Context, command: RemoveAgendaItem) -> tuple[AgendaI
 
 
 def restore_agenda_item(ctx: Context, saved: RemovedAgendaItem) -> None:
-    """Put a removed item back on the agenda, if the meeting is still planned."""
+    """Put a removed item back on the agenda."""
     meeting = meetings.find_by_key(ctx.tx, saved.meeting_key)
-    if meeting is None or meeting.state != MeetingStatus.PLANNED:
+    if meeting is None:
         raise undo_conflict_error()
+    _require_can_undo(ctx, meeting, saved.seq)
     text = audit.find_personal_value(ctx.tx, meeting.group_id, saved.text_seq, "text") or ""
     _validate_new_item(agenda_items.list_for_meeting(ctx.tx, meeting.id), text)
     row = AgendaItem(
@@ -186,9 +202,8 @@ def restore_agenda_item(ctx: Context, saved: RemovedAgendaItem) -> None:
         text_seq=saved.text_seq,
         duration_minutes=saved.duration_minutes,
     )
-    ctx.tx.add(row)
+    _append_item(ctx, meeting, row)
     audit.log_event(ctx, MeetingAudit.AGENDA_ITEM_RESTORED, meeting, _make_audit_facts(ctx, row))
-    _refresh_cards(ctx, meeting)
     change_notices.retract_change_notice(ctx.tx, meeting.group_id, saved.seq, ctx.now)
 
 
@@ -212,7 +227,7 @@ def _get_editable_item(ctx: Context, meeting: Meeting, reference: str) -> Agenda
     """Return an agenda item that the caller added, or any added item if they manage the meeting.
 
     Raises:
-        CommandError: There is no such item, the caller may not change it, or the meeting has begun.
+        CommandError: There is no such item, or the caller may not change it.
     """
     item = _find_item(ctx, meeting, reference)
     if item is None or item.author is None:

@@ -34,11 +34,12 @@ from storage.session import UnitOfWork
 def add_note(ctx: Context, command: AddMinuteNote) -> tuple[int, MinuteNote | None]:
     """Add a note to the minutes, and return its number and the note that it replaces."""
     meeting = command.meeting
-    if command.item > len(agenda_items.list_for_meeting(ctx.tx, meeting.id)):
+    items = agenda_items.list_for_meeting(ctx.tx, meeting.id)
+    if command.item > len(items):
         raise invalid_argument_error(
             "item", Text("The agenda has no item {n}. Choose another, or leave it out.", n=command.item)
         )
-    facts = {"topic": command.item} if command.item else {}
+    facts = {"topic": items[command.item - 1].position} if command.item else {}
     notes = minutes.list_meeting_notes(ctx.tx, meeting)
     number = len(notes) + 1
     if 0 < command.replaces < number and not command.item:
