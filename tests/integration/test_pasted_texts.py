@@ -81,7 +81,7 @@ def list_tasks(tx: UnitOfWork) -> list[tuple[str, str | None, str | None]]:
 async def import_tasks(world: World, text: str, count: int) -> None:
     ana, *_ = await create_group(world)
     await ana.submit_form(await ana.open_form("/action import"), items=text)
-    await ana.click("Add all")
+    await ana.click(f"Add all {count}" if count > 1 else "Add action item")
 
 
 @pytest.mark.parametrize("name", TASK_LISTS)
@@ -180,7 +180,7 @@ async def test_unknown_columns_of_tasks_are_asked_about(world: World, heading: s
     assert isinstance(form, Form)
     answers = dict(zip((field.name for field in form.fields if field.choices), ("text", "who", "due"), strict=False))
     await ana.submit_form(form, "#main", expect="success", **answers)
-    await ana.click("Add all")
+    await ana.click("Add all 2")
     assert await world.read_db(list_tasks) == TASKS
 
 
@@ -212,7 +212,7 @@ async def test_facilitator_assigns_a_hundred_tasks_in_the_browser(site: Site) ->
         "Preview", await ben.get("/harmattan/ask/action.import"), expect="success", **{"f-items": text}
     )
     assert "chapter 99" in preview.visible_text
-    await ben.click("Add all", preview)
+    await ben.click("Add all 100", preview)
     assert len(await site.world.read_db(list_tasks)) == 100
 
 

@@ -135,7 +135,8 @@ def _make_preview(
         GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}",
     }
     key = drafts.save_draft(ctx, signature, arguments, [(SKIP_CONFIRMATION_PARAM, f"{ENTITY_KEY_PREFIX}yes")])
-    add = make_continue_button(Text("Add all"), key, style=ButtonStyle.PRIMARY)
+    label = Text("Add all {count}", count=len(lines)) if len(lines) > 1 else Text("Add action item")
+    add = make_continue_button(label, key, style=ButtonStyle.PRIMARY)
     edit = make_edit_draft_button(Text("Edit list"), drafts.save_draft(ctx, signature, arguments))
     marked_count = sum(bool(line.doubts) for line in lines)
     return Reply.from_parts(

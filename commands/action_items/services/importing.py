@@ -224,6 +224,9 @@ def _make_item(ctx: Context, parts: Sequence[_Part], assigned_count: int) -> Pas
             doubts[part.param] = error.text
     text = "".join(part.words for part in parts if part.param not in arguments).strip(" ,;:-–|")
     text = capitalize_first(text) if "who" not in doubts else text
+    if "who" not in arguments and (start := _LEADING_NAMES.match(text)) and start["names"].rpartition(" ")[2].istitle():
+        # The doubt quotes no name, because "Pria to ask" looks like "Write to them".
+        doubts.setdefault("who", Text("No member’s name was recognised."))
     if len(text) > _MAX_TITLE_LENGTH:
         doubts["text"] = Text("The title is shortened. A note will have the full text.")
     arguments["text"] = truncate_text(text, _MAX_TITLE_LENGTH)

@@ -47,7 +47,7 @@ async def test_ordinary_member_enters_yesterdays_meeting(site: Site, browser: Br
             "\n".join(f"ana to write part {letter}" for letter in "ABCDEF")
         )
         await click("Preview")
-        await click("Add all")
+        await click("Add all 6")
         await click("Add notes")
         await page.get_by_label("Note for the minutes").fill("The room was cold.")
         await click("Add note")

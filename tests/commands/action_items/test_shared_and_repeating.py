@@ -83,15 +83,15 @@ async def test_pasted_list_is_saved_once_after_its_preview(world: World) -> None
     assert re.search("Draft it +ben · Fri 4 Dec", preview.text)
     assert re.search("Write to the regulator +.Unassigned", preview.text)
     await ana.send("/action show A-1", expect="refusal")
-    assert "3 action items added" in (await ana.click("Add all")).text
-    await ana.click("Add all", expect="refusal")
+    assert "3 action items added" in (await ana.click("Add all 3")).text
+    await ana.click("Add all 3", expect="refusal")
 
 
 async def test_pasted_list_without_a_preview_names_its_doubtful_rows(world: World) -> None:
     ana, *_ = await create_group(world)
-    doubtful = ["@zed to sing", "Zed: dance", "Run by 30 feb", "Run by frday"]
+    doubtful = ["@zed to sing", "Zed: dance", "Pria to ask", "Run by 30 feb", "Run by frday"]
     reply = await ana.send("/action import confirmed:yes Ben to draft it\n" + "\n".join(doubtful))
-    assert "5 action items added" in reply.text
+    assert "6 action items added" in reply.text
     assert all(f"! {line}" in reply.text for line in doubtful)
 
 

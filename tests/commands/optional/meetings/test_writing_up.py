@@ -170,7 +170,7 @@ async def test_list_from_a_record_is_linked_to_it_and_to_its_meeting(world: Worl
     await ben.click("Add action items", expect="prompt")
     assert isinstance(world.last_response, Form)
     await ben.submit_form(world.last_response, items="cleo to sign the lease\ndan to pay")
-    await ben.click("Add all")
+    await ben.click("Add all 2")
     assert [facts["poll"] for facts in await list_audit_facts(world, "action.added")] == ["P-1", "P-1"]
     assert (await ben.send("/minutes")).text.count("Sign the lease") == 1
 
@@ -315,3 +315,68 @@ async def test_agenda_and_digest_name_a_dispute(members: list[Actor]) -> None:
     assert "A dispute is open." in (await ben.send("/digest")).text
     for member in members:
         assert "objection" not in (await member.send("/digest")).text
+
+
+async def test_ended_meeting_takes_an_agenda_until_approval(members: list[Actor]) -> None:
+    ana, ben, *_ = members
+    await ben.send(PAST_MEETING)
+    await ben.send("/agenda add M-1 Tea | Coffee")
+    assert "2. Coffee" in (await ben.send("/minutes")).text
+    await ben.click("Undo")
+    await ben.send('/minutes add M-1 "It was cold."')
+    await ben.send("/agenda add M-1 Budget | Logo | Vneue")
+    await ben.send('/agenda edit M-1 3 text:"Venue"')
+    await ben.send("/agenda remove M-1 Logo")
+    await ben.click("Undo")
+    await ben.send('/minutes add M-1 "Too small." item:2')
+    await ben.send("/agenda remove M-1 Venue", expect="refusal")
+    await ben.send("/agenda edit M-1 Venue position:1", expect="refusal")
+
+    minutes = (await ben.send("/minutes")).text.replace(" ⟦added by ben⟧", "")
+    assert "1. Budget\n2. Venue\nNote 2 by ben: Too small.\n3. Logo\nNotes\nNote 1" in minutes
+    await ana.send("/meet thursday 14:00")
+    assert "Budget" not in (await ana.send("/agenda")).text
+    await ben.send('/agenda add M-1 "Fees"')
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    await ben.click("Undo", expect="refusal")
+    await ben.send('/agenda add M-1 "Late"', expect="refusal")
+
+
+async def test_late_agenda_item_moves_no_note_and_carries_nothing_over(world: World, members: list[Actor]) -> None:
+    ana = members[0]
+    await ana.send('/meet "every thursday 14:00"')
+    await ana.send("/agenda add M-1 Budget | Venue")
+    await world.advance_to(THURSDAY)
+    await ana.send('/minutes add "Too high."')
+    await ana.send("/meeting adjourn")
+
+    await ana.send('/agenda add M-1 "Logo"')
+    await ana.send("/agenda remove M-1 Budget", expect="refusal")
+
+    assert (
+        "Budget\nNote 1 by ana: Too high.\nAlso on the agenda\n2. Venue\n3. Logo" in (await ana.send("/minutes")).text
+    )
+    assert "Venue" not in (await ana.send("/agenda")).text
+
+
+@pytest.mark.postgres
+async def test_past_meeting_takes_the_action_items_that_came_from_it(world: World, members: list[Actor]) -> None:
+    _, ben, cleo, _ = members
+    await ben.send('/action "Too early"')
+    await ben.send(PAST_MEETING)
+    await world.advance_to(THURSDAY)
+    await cleo.send('/action "In the call"')
+    await world.advance(days=1)
+    await ben.send('/agreed "Rent the hall" yesterday present:all')
+    await cleo.send('/action "From the record" poll:P-1')
+    await ben.send('/action "From the notes" @dan')
+    await ben.send('/action "From other minutes" meeting:M-1')
+    await cleo.send('/action "Unrelated"')
+    await world.advance(days=4)
+    await ben.send('/action "Too late"')
+
+    await ben.send('/meet "Plenary" last thursday 14:00 confirmed:yes')
+
+    minutes = (await ben.send("/minutes M-2")).text
+    assert minutes.count("New action item") == 3
+    assert all(title in minutes for title in ("In the call", "From the record", "From the notes"))
