@@ -71,6 +71,9 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
         form = form.remove_fields("each")
     if form.path == AddActionItem.path and (poll := arguments.get("poll")):
         form = _add_follow_up_fields(form, poll)
+        if poll.collects_answers and ctx.group.public_from is not None:
+            hint = Text("Only members can read answers, but this text and the assignee’s name will be public.")
+            form = form.update_field("text", hint=hint)
     return warn_of_unreached_members(ctx, form.map_fields(customize_field), "who", policies.ASSIGNMENT)
 
 

@@ -44,6 +44,7 @@ async def test_answer_becomes_a_task_and_can_be_deleted_after_its_author_left(
     ana = await sign_in_as(site, "ana")
     form = await ana.click("Add action item", await ana.get(PAGE))
     assert re.search('name="f-text"[^<]*Draw the maps', form.text)
+    assert "will be public" in form.visible_text
     await ana.click("Add action item", form)
     task = (await site.world.get_actor("ana").send("/action show A-1")).text
     assert "Draw the maps" in task
@@ -81,3 +82,18 @@ async def test_poll_form_posts_a_question(amina: WebClient) -> None:
     form = await amina.get("/harmattan/ask/poll.open?method=answers")
     page = await amina.click("Post poll", form, **{"f-question": "Any topics?", "f-method": "answers"})
     assert "Post answer" in page.visible_text
+
+
+async def test_emails_and_pages_do_not_speak_of_votes(site: Site, amina: WebClient) -> None:
+    ana = site.world.get_actor("ana")
+    await amina.click("Post answer", await amina.get(PAGE), **{"f-text": "Maps"})
+    clients = amina, await sign_in_as(site, "ana"), site.make_client()
+    texts = []
+    for line in ('edit P-1 "Who will pay?"', 'extend P-1 "in 4 days" reason:Urgent', "close P-1"):
+        await ana.send(f"/poll {line}")
+        await site.world.advance(days=1)
+        texts += [(await client.get(path)).visible_text for client in clients for path in (PAGE, "/harmattan/polls")]
+    emails = site.mail_server.take_emails()
+    assert emails
+    texts += [part.get_content() for email in emails if (part := email.get_body(("plain",)))]
+    assert set(re.findall(r"(?i).{0,40}\bvot(?:e|ing).{0,40}", "\n".join(texts))) == set()
