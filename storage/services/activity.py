@@ -13,7 +13,7 @@ from bot.addresses import GROUP_ID_LINK_PREFIX
 from bot.domain.members import GroupStatus, Role, is_active_member
 from bot.frozen import frozen
 from bot.ids import PersonId
-from storage.action_items import ActionItem
+from storage.action_items import SERIES_COUNT, ActionItem
 from storage.db.session import Session
 from storage.groups.tables import (
     DEACTIVATED_MEMBERSHIP_CONDITION,
@@ -73,7 +73,8 @@ class OpenItemCounts(NamedTuple):
 
 def _count_open(model: type[Poll | ActionItem], *conditions: sa.ColumnElement[bool]) -> sa.ScalarSelect[int]:
     is_open = (col(model.group_id) == Group.id, col(model.state) == "open", *conditions)
-    return select(func.count()).where(*is_open).correlate(Group, Membership).scalar_subquery()
+    count = SERIES_COUNT if model is ActionItem else func.count()
+    return select(count).where(*is_open).correlate(Group, Membership).scalar_subquery()
 
 
 _OTHER = aliased(Membership, name="other")

@@ -137,11 +137,16 @@ def _list_page(ctx: Context, query: ListQuery) -> list[ActionItem]:
 
 def _render_list(ctx: Context, query: ListQuery, matches: Sequence[ActionItem]) -> tuple[Block, ...]:
     has_more = len(matches) > CHAT_PAGE_SIZE
-    open_count = action_items.count_open_items(
-        ctx.tx, ctx.group.id, assignees=query.assignees, label=normalize_name(query.label), since=ctx.visible_since
+    counts = action_items.count_open_items(
+        ctx.tx,
+        ctx.group.id,
+        ctx.now,
+        assignees=query.assignees,
+        label=normalize_name(query.label),
+        since=ctx.visible_since,
     )
     rows = [(item, permissions.get_access(ctx, item)) for item in matches[:CHAT_PAGE_SIZE]]
-    return chat_list.render_list(rows, query, ctx.group.id, ctx.now, open_count=open_count, has_more=has_more)
+    return chat_list.render_list(rows, query, ctx.group.id, ctx.now, counts=counts, has_more=has_more)
 
 
 def _redraw_list(ctx: Context, command: CompleteActionItem, page: int) -> tuple[Block, ...]:

@@ -23,7 +23,7 @@ from commands.action_items.commands import (
 )
 from commands.action_items.domain import Access, ListQuery, format_assignee_numbers
 from commands.action_items.views import cards
-from storage.action_items import ActionItem
+from storage.action_items import ActionItem, OpenCounts
 
 _MAX_NAMES_IN_ROW = 3
 _ROW_BREAK = Symbol(" · ", "\n")
@@ -41,7 +41,7 @@ def render_list(
     group_id: int,
     now: datetime,
     *,
-    open_count: int,
+    counts: OpenCounts,
     has_more: bool,
 ) -> tuple[Block, ...]:
     """Render a page of action items, with a menu to open one and a button to add one.
@@ -51,7 +51,7 @@ def render_list(
         query: What was asked for.
         group_id: The group.
         now: The current time.
-        open_count: The number of open items on all pages. Only a list of open items shows it.
+        counts: The numbers of open items on all pages.
         has_more: Whether another page follows.
     """
     buttons = [button_for(Text("Add action item"), AddActionItem, group_id), cards.make_paste_button(group_id)]
@@ -60,8 +60,13 @@ def render_list(
             return to_blocks((Text("There are no open action items."), ButtonRow(buttons)))
         return to_blocks((Text("No matching action items were found."), ButtonRow(buttons)))
     who = None if query.assignees is None else format_assignee_numbers(query.assignees)
-    title = _TITLES.get(query.state) or Plural("{n} open action item", "{n} open action items", n=open_count)
+    title = _TITLES.get(query.state) or Plural("{n} open action item", "{n} open action items", n=counts.open)
     parts: list[Part] = [Heading(title)]
+    if counts.occurrences > counts.open and query.state in (ListFilter.OPEN, ListFilter.OVERDUE):
+        note = Text(
+            "{counts}. A repeating item counts once, but each date is listed.", counts=format_open_counts(counts)
+        )
+        parts.append(Footnote(note))
     for item, access in rows:
         button = replace(
             _make_row_button(item, access, query, who), screen_reader_context=cards.format_menu_label(item)
@@ -80,6 +85,13 @@ def render_list(
     options = ((cards.format_menu_label(item), item.key) for item, _ in rows)
     menu = select_for(Text("Open…"), partial(ShowActionItem, action=SELECTED), group_id, options)
     return to_blocks((parts, menu, ButtonRow(buttons)))
+
+
+def format_open_counts(counts: OpenCounts) -> Text:
+    """Say how many action items are open, and how many of them are overdue."""
+    if counts.overdue:
+        return Text("{n} open, {overdue} overdue", n=counts.open, overdue=counts.overdue)
+    return Text("{n} open", n=counts.open)
 
 
 def _format_row(item: ActionItem, access: Access, now: datetime) -> LazyText:
