@@ -63,11 +63,21 @@ def resolve_titles(
         is_question = any(reading.raw_arguments[name].endswith(QUESTION_MARKS) for name in lookups)
         fits_as_title = _fits_any_entity(ctx, reading)
         fits_as_text = _fits_any_entity(ctx, prepared)
-        if fits_as_text and not (fits_as_title or is_question):
+        if fits_as_text and not (fits_as_title or is_question or _has_preferred_title(ctx, reading)):
             return prepared  # `agenda add "Budget"` is complete, even if a meeting has that title.
         if fits_as_title and not fits_as_text:
             prepared = reading  # In `vote "Mistyped?" yes`, the vote must not become a reason that others can read.
     return _replace_titles(ctx, reading, lookups) or prepared
+
+
+def _has_preferred_title(ctx: CommandContext[T], reading: PreparedCommand[T]) -> bool:
+    """Return whether a parameter with `prefers_title` has the title of an open entity that the command accepts."""
+    param = reading.signature.entity_param
+    if not (param and isinstance(param.type, EntityParam) and param.type.prefers_title):
+        return False
+    rows = _list_by_title(ctx, ctx.registry.entities[param.type.kind], reading.raw_arguments[param.name])
+    allowed = {suggestion.value for suggestion in list_allowed_suggestions(ctx, reading.signature, param, "")}
+    return any(row.is_open and row.short_id in allowed for row in rows)
 
 
 def _fits_any_entity(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:

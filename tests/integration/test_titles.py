@@ -62,6 +62,17 @@ async def test_question_is_not_posted_as_its_own_answer(world: World) -> None:
     await ben.open_form('/answer "Any news?"')
 
 
+async def test_only_the_title_of_an_open_question_is_no_answer(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/ask "Budget"')
+    await ben.submit_form(await ben.open_form('/answer "budget"'), text="Too small")
+    await ana.send("/poll close P-1")
+    await ana.send('/ask "Topics"')
+    assert "Answer posted" in (await ben.send('/answer "Budget"')).text
+    await ana.send('/poll "Venue" Rome, Lima')
+    assert "Topics" in (await ben.send('/answer "Venue"', expect="refusal")).text
+
+
 async def test_text_that_is_no_title_is_kept_for_review(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Adopt it?"')

@@ -19,7 +19,10 @@ class AnswerQuestion(Command):
     form = FormSpec(Text("Post answer"), ("text",))
     entry_points = (SlashCommand("answer"),)
 
-    poll: Annotated[Poll, EntityParam("poll", description=Text("the question, such as P-1"), label=Text("Question"))]
+    poll: Annotated[
+        Poll,
+        EntityParam("poll", description=Text("the question, such as P-1"), label=Text("Question"), prefers_title=True),
+    ]
     text: Annotated[
         str, LongTextParam(description=Text("your answer"), label=Text("Your answer"), max_length=MAX_REASON_LENGTH)
     ]
