@@ -32,7 +32,7 @@ _COMMENT_LABELS: Final[Mapping[str, Text]] = {
     ObjectionAudit.RESTORED: Text("Comment restored"),
     ObjectionAudit.WITHDRAWN: Text("Comment withdrawn"),
 }
-_RECORD_LABELS: Final[Mapping[str, Text]] = {
+RECORD_LABELS: Final[Mapping[str, Text]] = {
     PollAudit.OPENED: Text("Agreement recorded"),
     PollAudit.EDITED: Text("Record edited"),
     PollAudit.CORRECTED: Text("Record’s spelling corrected"),
@@ -40,6 +40,7 @@ _RECORD_LABELS: Final[Mapping[str, Text]] = {
     PollAudit.REOPENED: Text("Record restored"),
     PollAudit.EXTENDED: Text("Deadline for disputes changed"),
     PollAudit.POSTPONED: Text("Deadline for disputes changed"),
+    PollAudit.REASSIGNED: Text("Record reassigned"),
     PollAudit.LAST_CALL: Text("Record extended for a last call"),
     PollAudit.CLOSED: Text("Time for disputes ended"),
     BallotAudit.CAST: Text("Response to a record given"),
@@ -69,6 +70,7 @@ _LABELS_BY_METHOD: Final[Mapping[VotingMethod, Mapping[str, Text]]] = {
         PollAudit.SCHEDULED: Text("Question scheduled"),
         PollAudit.OPENED: Text("Question asked"),
         PollAudit.EDITED: Text("Question edited"),
+        PollAudit.CORRECTED: Text("Question edited"),
         PollAudit.CLOSED: Text("Question closed"),
         PollAudit.CANCELLED: Text("Question cancelled"),
         BallotAudit.CAST: Text("Question answered"),
@@ -99,7 +101,7 @@ def _get_objection_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[st
     escalation = audit.find_latest_of_kind(tx, entry.group_id, entry.subject, ObjectionAudit.ESCALATED)
     if (objection and objection.is_comment) or (escalation and entry.seq < escalation.seq):
         return _COMMENT_LABELS
-    return _RECORD_LABELS if objection and objection.poll.is_record else {}
+    return RECORD_LABELS if objection and objection.poll.is_record else {}
 
 
 def _get_poll_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[str, Text]:
@@ -111,4 +113,4 @@ def _get_poll_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[str, Te
         opening = audit.find_latest_of_kind(tx, entry.group_id, entry.subject, PollAudit.OPENED)
         if opening is None or entry.seq < opening.seq:
             return _DRAFT_LABELS
-    return _RECORD_LABELS if poll.is_record else _LABELS_BY_METHOD.get(poll.method, {})
+    return RECORD_LABELS if poll.is_record else _LABELS_BY_METHOD.get(poll.method, {})

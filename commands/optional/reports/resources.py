@@ -130,7 +130,7 @@ def _list_administrative_actions(ctx: Context, context: ReportContext) -> list[s
     return [
         schemas.AdministrativeAction(
             created_at=act.created_at,
-            label=ctx.localize(ctx.registry.audit.descriptions[act.kind]),
+            label=ctx.localize(views.get_act_label(act, ctx.registry.audit.descriptions)),
             actor_name=ctx.localize(views.format_act_actor(act, names)),
             target=ctx.localize(views.format_act_target(act, names)),
         )

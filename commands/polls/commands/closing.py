@@ -31,7 +31,7 @@ class ClosePoll(PollCommand):
     allows_api_tokens = True
     form = FormSpec(Text("Close poll"))
     confirm = Confirm(
-        Text("Close this poll now? No further votes will be accepted."),
+        Text("Close this poll now? No further responses will be accepted."),
         when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
     )
 
@@ -46,7 +46,7 @@ class CancelPoll(PollCommand):
     allows_api_tokens = True
     form = FormSpec(Text("Cancel poll"), ("reason",))
     confirm = Confirm(
-        Text("Cancel this poll? Votes already cast will remain on record."),
+        Text("Cancel this poll? Responses will remain on record."),
         when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH,
     )
 

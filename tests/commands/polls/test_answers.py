@@ -144,3 +144,19 @@ async def test_hundred_hostile_answers_fit_one_card_and_can_all_be_read(world: W
     assert "<!channel>" not in on_slack
     for shown in (on_slack, on_discord):
         assert len(set(re.findall(r"end\d+", shown))) == 100
+
+
+async def test_nobody_is_told_of_a_vote(world: World, members: list[Actor]) -> None:
+    ana, ben, _, dan = members
+    lines = "remind P-1", 'edit P-1 "Who will pay?"', 'extend P-1 "in 4 days" reason:Urgent', "P-1 voters", "list"
+    texts = [(await ben.send(f"/poll {line}")).text for line in lines]
+    texts.append((await ben.send("/poll remind P-1", expect="refusal")).text)
+    for label in ("Edit question", "Change deadline", "Close now", "Cancel poll"):
+        await ben.send("/poll P-1")
+        texts.append((await ben.click(label, expect="prompt")).text)
+    texts += (await world.advance(days=1)).list_dms("cleo")
+    for line in ("/inbox", "/digest"):
+        texts.append((await dan.send(line)).text)
+    for line in ("/poll close P-1", "/poll P-1 minutes", "/audit show"):
+        texts.append((await ana.send(line)).text)
+    assert [text for text in texts if re.search(r"(?i)\bvot", text)] == []

@@ -103,7 +103,7 @@ async def test_proposer_is_offered_to_close_when_everyone_has_voted(world: World
     assert any("Adopt?\nEveryone has voted" in message for message in response.list_dms("ana")), "and is told so"
     assert "Everyone has voted" not in (await ben.send("/inbox")).text
     prompt = await ana.click("Close now", expect="refusal")
-    assert "Close this poll now? No further votes will be accepted." in prompt.text
+    assert "Close this poll now? No further responses will be accepted." in prompt.text
     closed = await ana.click("Close poll")
     assert closed.text.startswith("✓ Passed. Yes: 4. No: 0.")
     late = await ana.click("Close now", expect="refusal")

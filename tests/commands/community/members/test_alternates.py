@@ -136,7 +136,7 @@ async def test_alternate_votes_for_a_recused_member(world: World) -> None:
         }
     ]
     await world.restart()
-    assert "You are voting as the alternate for ben." in (await eve.send_dm("/inbox")).text
+    assert "You are responding as the alternate for ben." in (await eve.send_dm("/inbox")).text
     await eve.send("/poll vote P-1 yes")
     assert (await ben.send("/poll vote P-1 no", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     for actor in (ana, dan):
