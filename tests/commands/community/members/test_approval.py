@@ -132,6 +132,30 @@ async def test_coordinator_can_dismiss_a_name_match(world: World) -> None:
     assert set(await read_memberships(world)) == {"ana", "Kaja Petersen", "Ben", "ben 4"}
 
 
+async def test_coordinator_is_notified_when_a_corrected_name_matches_a_newcomer(world: World) -> None:
+    (ana,) = await create_group(world, members=FOUNDER_ONLY)
+    await activate_group(world, join_policy=JoinPolicy.APPROVED)
+    await world.get_actor("ben").send("/join government")
+    await ana.send("/member import Bem, government")
+    await world.advance(days=2, hours=1)
+
+    steps = await ana.send("/member rename Bem name:Ben"), await world.advance(hours=1)
+
+    assert any("Possible match" in text for step in steps for text in step.list_dms("ana"))
+
+
+async def test_coordinator_is_notified_when_a_role_places_a_possible_match(world: World) -> None:
+    (ana,) = await create_group(world, members=FOUNDER_ONLY)
+    await ana.send("/member import Ben, , observer")
+    await ana.send("/member add @ben")
+    await world.get_actor("ben").add_platform_role("@staff")
+    await world.advance(days=2, hours=1)
+
+    steps = await ana.send("/member add @staff stakeholder:government"), await world.advance(hours=1)
+
+    assert any("Government. Possible match" in text for step in steps for text in step.list_dms("ana"))
+
+
 async def test_applicant_with_a_later_imported_name_does_not_get_the_invitation(world: World) -> None:
     (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
     await activate_group(world, join_policy=JoinPolicy.APPROVED)
