@@ -205,7 +205,7 @@ class Simulation:
 
         Args:
             name: The user's name.
-            label: The button's label, in any letter case.
+            label: The button's label, in any letter case. A count at its end can be left out.
             short_id: If set, only messages that contain it are searched.
             line: The script line to report in the result.
 
@@ -332,7 +332,8 @@ class Simulation:
             if short_id and not visible.has_short_id(short_id):
                 continue
             for button in visible.list_buttons(short_id):
-                if _normalize_label(format_plain_text(button.label, visible.locale)) == _normalize_label(label):
+                shown = _normalize_label(format_plain_text(button.label, visible.locale))
+                if _normalize_label(label) in (shown, re.sub(r" \d+$", "", shown)):
                     return button, visible
         return None
 
