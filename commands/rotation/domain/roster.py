@@ -21,7 +21,7 @@ class Duty(NamedTuple):
     serving_numbers: frozenset[ParticipantNumber]
     """Its holders, if it is running."""
     involved_numbers: frozenset[ParticipantNumber]
-    """Its backup, whoever is asked to swap, and its holders once it has been offered."""
+    """Its backup, whoever is asked to swap, and its present and former holders once it has been offered."""
     revision: Hashable
     """A value that differs after any other change to the turn."""
 
@@ -59,7 +59,7 @@ def make_duty(turn: Turn) -> Duty:
     """Record the present state of a turn."""
     involved = {number for number in (turn.backup_number, turn.swap_partner_number) if number is not None}
     if turn.state != TurnStatus.PLANNED:
-        involved.update(turn.holder_numbers)
+        involved.update(assignment.participant_number for assignment in turn.assignments)
     answers = tuple((holder.state, holder.changed_at) for holder in turn.holders)
     return Duty(
         rotation_id=turn.rotation_id,
