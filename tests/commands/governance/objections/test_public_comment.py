@@ -22,6 +22,19 @@ def read_poll_card(world: World) -> str:
 
 
 @pytest.mark.all_modules
+async def test_facilitator_is_notified_of_public_comments(world: World) -> None:
+    ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
+    await ana.send("/member role @ben facilitator")
+    await publish_group(ana)
+    await ana.send('/call "How styles cascade" asks:comments closes:"in 30 days"')
+    await world.advance(days=5)
+
+    await world.get_actor("reader").send('/comment P-1 "Too long"')
+
+    assert any("1 comment is awaiting" in text for text in (await world.advance(days=1)).list_dms("ben"))
+
+
+@pytest.mark.all_modules
 async def test_next_call_is_blocked_until_every_comment_has_a_response(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
