@@ -26,8 +26,7 @@ def create_rotation(ctx: Context, command: CreateRotation) -> Reply:
     """
     rotation, immediate = lifecycle.make_rotation(ctx, command)
     lifecycle.require_can_add(ctx, rotation, allows_duplicate=command.confirmed)
-    lifecycle.start_rotation(ctx, rotation, immediate, command.pool)
-    state = plans.load_state(ctx, rotation)
+    state = lifecycle.start_rotation(ctx, rotation, immediate, command.pool)
     holder_numbers = {number for turn in overview.list_shown_turns(state) for number in turn.holder_numbers}
     is_waiting = rotation.series.first_day > to_local_date(ctx.now, ctx.locale.timezone)
     return overview.render_rotation_started(
