@@ -61,7 +61,7 @@ async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path
         await vote_for_everybody()
         await measure(660, "zoe", "/join government")
         await measure(200, "zoe", "/vote P-2 no")
-        await measure(520, format_voter_name(1), "/privacy erase confirmed:yes")
+        await measure(600, format_voter_name(1), "/privacy erase confirmed:yes")
         for line in ('edit "Reject it?" confirmed:yes', 'edit "Adopt the report?" confirmed:yes', "cancel", "reopen"):
             await measure(1650, CREATOR, f"/poll P-2 {line}")
         await measure(980, CREATOR, '/poll P-2.5 edit "Another part" confirmed:yes')

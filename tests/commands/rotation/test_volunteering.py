@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 from collections import Counter
 
 import pytest
@@ -14,6 +15,7 @@ from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.rotations import (
     DAY,
     FIRST_TURN_START,
+    ROTATION_MEMBERS,
     WEEK,
     list_turn_holders,
     start_rotation,
@@ -42,7 +44,11 @@ async def test_volunteer_moves_their_turn_earlier_until_it_is_taken_back(
     await world.advance(minutes=2)
     views.append(format_view(world.get_message("is keeping", f"dm:{fourth.name}")))
     await fourth.send("/rotation volunteer", expect="refusal")
-    assert "\n\n".join(views) == snapshot
+    text = "\n\n".join(views)
+    for place, actor in {"first": first, "second": second, "fourth": fourth}.items():  # The order is drawn by lot.
+        text = re.sub(rf"\b{actor.name}\b", f"<{place}>", text)
+        text = re.sub(f"(?i){ROTATION_MEMBERS[actor.name]}", f"<{place} group>", text)
+    assert text == snapshot
 
 
 async def test_second_of_two_volunteers_is_told_who_was_first(world: World) -> None:
