@@ -101,7 +101,7 @@ def _get_objection_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[st
     escalation = audit.find_latest_of_kind(tx, entry.group_id, entry.subject, ObjectionAudit.ESCALATED)
     if (objection and objection.is_comment) or (escalation and entry.seq < escalation.seq):
         return _COMMENT_LABELS
-    return RECORD_LABELS if objection and objection.poll.is_record else {}
+    return RECORD_LABELS if objection and objection.is_about_record else {}
 
 
 def _get_poll_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[str, Text]:

@@ -350,7 +350,7 @@ def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Pa
     poll = objection.poll
     response = Quote(format_text_or_erased_placeholder(objection.response, standalone=True), author=name)
     deadline = None if poll.is_draft or poll.ended_at else Text("{text}.", text=_format_response_deadline(poll))
-    lead = Text("Response to your dispute") if objection.poll.is_record else Text("Response to your objection")
+    lead = Text("Response to your dispute") if objection.is_about_record else Text("Response to your objection")
     item = replace(item, lead=lead, note=response, detail=to_blocks([deadline]))
     if not changes:
         return item
