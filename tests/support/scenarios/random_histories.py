@@ -346,12 +346,11 @@ class RandomHistory:
         old, new = ZoneInfo(self.settings[name][-1].timezone), ZoneInfo(timezone)
         if await self._send(name, f'/settings zone:"{timezone}"', self._list_channels(name)[0], expect="any"):
             self.settings[name].append(replace(self.settings[name][-1], since=self.now, timezone=timezone))
-            # A person's own repeating reminders keep their local time, and no day is repeated or left out.
+            # A person's own repeating reminders keep their local time or, if that has passed, their instant.
             for reminder in self.reminders:
                 if reminder.schedule and reminder.recipient == name:
-                    past = [due for due in reminder.times if due <= self.now]
-                    upcoming = [due.astimezone(old).replace(tzinfo=new) for due in reminder.times if due > self.now]
-                    reminder.times = past + [max(due.astimezone(UTC), self.now) for due in upcoming]
+                    moves = [(due, due.astimezone(old).replace(tzinfo=new).astimezone(UTC)) for due in reminder.times]
+                    reminder.times = [moved if min(due, moved) > self.now else due for due, moved in moves]
 
     async def _change_settings(self, name: str = "") -> None:
         name = name or self.random.choice(PEOPLE)
