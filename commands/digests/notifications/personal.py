@@ -125,7 +125,9 @@ def _find_local_period_start(
     # Their first digest begins where the group's does, or at that hour on their clock if it is ahead.
     lead = max(group_end - end, timedelta())
     boundaries = (schedule.period_end, *(issue.period_start for issue in issues))
-    return max((start - lead for start in boundaries if start < min(end, group_end)), default=None)
+    # A period without news leaves no issue, but something may have happened since it ended.
+    latest = schedule.period_end if schedule.period_end < end else None
+    return max((start - lead for start in boundaries if start < min(end, group_end)), default=latest)
 
 
 def _list_item_with_news(

@@ -77,6 +77,17 @@ async def test_digest_on_the_readers_clock_is_sent_after_days_of_downtime(world:
     assert not list_digests(await world.advance(days=7))
 
 
+async def test_first_digest_on_a_later_clock_is_sent_although_the_groups_was_empty(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/settings zone:America/Lima")
+    await world.advance_to(local_to_utc("UTC", 2026, 12, 7, 10, 0))
+    await open_weekly_poll(ana, "Tea?", "in 2 hours")
+
+    messages = (await world.advance_to(local_to_utc("America/Lima", 2026, 12, 7, 9, 0))).list_dms("ana")
+
+    assert ["Tea?\nNo result" in text for text in messages if "Audit log hash" in text] == [True], messages
+
+
 async def test_more_than_five_entries_are_counted_and_paginated(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for number in range(7):
