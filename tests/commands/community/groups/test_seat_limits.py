@@ -223,3 +223,15 @@ async def test_percentage_limit_in_an_election_does_not_grow_with_the_candidates
     await world.advance(hours=1)
     await cast_election_votes("ben > chi > dan > eve", *world.get_actors("a1", "a2", "b1"))
     assert (await world.advance(hours=1)).get_poll_outcome().startswith("Elected: ben and dan.")
+
+
+@pytest.mark.all_modules
+@pytest.mark.parametrize("is_limit_first", [False, True])
+async def test_coordinator_is_notified_of_an_exceeded_limit(world: World, *, is_limit_first: bool) -> None:
+    ana, ben = await create_group(world, members={"ana": "government region:West", "ben": "government"})
+    steps = [(ben, "/member join region:West"), (ana, '/group settings seats:"region West 1"')]
+    for actor, line in reversed(steps) if is_limit_first else steps:
+        await world.advance(hours=25)
+        await actor.send(line)
+
+    assert any("A seat limit is exceeded" in text for text in (await world.advance(days=1)).list_dms("ana"))
