@@ -7,6 +7,15 @@ from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
 
+async def test_observer_sees_a_draft_in_the_inbox_but_is_not_notified(world: World) -> None:
+    ana, ben = await create_group(world, members={"ana": "government", "ben": "government role:observer"})
+    await ana.send('/poll open "Fund travel?" draft:yes')
+    await ben.send("/settings at:10:00")  # This runs his planner.
+
+    assert not (await world.advance(days=2)).list_dms("ben")
+    assert "Comment on a draft" in (await ben.send("/inbox")).text
+
+
 async def test_draft_takes_only_comments_until_voting_starts(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     assert "Draft. Voting has not started." in (await ana.send('/poll open "Fund travel?" draft:yes')).get_post()
