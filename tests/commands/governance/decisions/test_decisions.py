@@ -362,3 +362,14 @@ async def test_appeal_proceeds_when_no_facilitator_is_neutral(world: World) -> N
     await dan.send('/appeal decide D-1 confirmed "The IESG agrees."')
     minutes = (await ana.send("/poll P-1 minutes")).text
     assert "Rough consensus. The outcome was upheld on appeal." in minutes
+
+
+async def test_other_facilitators_are_asked_when_an_outcome_is_overdue(world: World) -> None:
+    ana, *_ = await create_group(world, charter='ietf-rough-consensus overrides:"determination_period=2 days"')
+    await ana.send("/member role @ben facilitator")
+    await ana.send('/poll open "Adopt?" closes:"in 14 days"')
+    await world.advance(days=16, minutes=-1)
+
+    overdue = await world.advance(days=2)
+
+    assert any("Determine the outcome" in text for text in overdue.list_dms("ben"))
