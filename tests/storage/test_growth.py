@@ -19,7 +19,8 @@ async def test_cost_does_not_grow_with_other_groups_and_old_cards(tmp_path: Path
 
 
 @pytest.mark.fuzz
-async def test_cost_does_not_grow_with_five_years_of_history(tmp_path: Path) -> None:
+async def test_cost_does_not_grow_with_five_years_of_history(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("CONVENOR_CHECK_WAKE_UPS", raising=False)  # Its steps would be counted.
     young, old = await measure_by_age(tmp_path)
     ratios = {name: old[name] / young[name] for name in young}
     assert ratios.pop("card of a meeting") <= 3, "it looks through old topics for those that were not reached"
