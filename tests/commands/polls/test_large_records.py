@@ -43,7 +43,7 @@ async def test_notice_reads_no_more_rows_for_a_larger_roll(world: World, monkeyp
         receipt = await ana.send(f'/agreed "Rent hall {number}" present:all')
         assert "may become final" in receipt.text
         with record_rows() as rows:
-            await world.dispatch(ben.make_request("/inbox"))
+            await world.dispatch(ben.make_request("/inbox"), expect="success")
         counts.append(len(rows))
         await ana.click("Undo")
     assert 0 < counts[1] <= counts[0]
