@@ -20,6 +20,7 @@ from commands.governance.decisions.handlers import appeals, follow_up, outcomes
 from commands.governance.decisions.selectors import designations, entities
 from commands.governance.decisions.services import implementing
 from commands.governance.decisions.services.appealing import LAPSE_APPEALS_JOB
+from commands.governance.decisions.services.reviewing import NOTIFY_FACILITATORS_JOB
 from storage import action_items
 from storage.audit_kinds import DecisionAudit
 from storage.decisions import decisions
@@ -57,6 +58,7 @@ feature = Feature[UnitOfWork](
     jobs=(
         handle_job(implementing.IMPLEMENTATION_UPDATE_REQUEST_JOB, jobs.request_quarterly_status_update),
         handle_job(LAPSE_APPEALS_JOB, jobs.lapse_unsupported_appeals),
+        handle_job(NOTIFY_FACILITATORS_JOB, jobs.notify_facilitators),
     ),
     entity_lookups=(
         EntityLookup(

@@ -10,10 +10,20 @@ from commands.governance.decisions.selectors.implementation import load_implemen
 from commands.governance.decisions.services import appealing, implementing
 from commands.governance.decisions.services.implementing import IMPLEMENTATION_UPDATE_REQUEST_JOB
 from storage import audit
+from storage.account import delivery_log
 from storage.audit_kinds import DecisionAudit
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import Decision
 from storage.members import people
+from storage.polls.polls import Poll
+
+
+def notify_facilitators(ctx: Context, poll: Poll) -> None:
+    """Plan the facilitators' notifications when a poll's outcome, or the review of its decision, is due.
+
+    They are looked up only now, because roles may have changed since the date was set.
+    """
+    delivery_log.schedule_facilitator_notification_planning(ctx.tx, poll.group_id, ctx.now)
 
 
 def request_quarterly_status_update(ctx: Context, decision: Decision) -> None:

@@ -25,7 +25,7 @@ from commands.governance.decisions.selectors.designations import (
     parse_outcome,
 )
 from commands.governance.decisions.services.implementing import IMPLEMENTATION_UPDATE_REQUEST_JOB
-from commands.governance.decisions.services.reviewing import mark_superseded
+from commands.governance.decisions.services.reviewing import NOTIFY_FACILITATORS_JOB, mark_superseded
 from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.selectors import determination
 from commands.polls.selectors.charter_limits import get_poll_policy
@@ -73,7 +73,7 @@ def request_determination(ctx: Context, poll: Poll) -> None:
     pending_outcomes.mark_items_pending(ctx.tx, poll.id)
     for membership in determination.list_outcome_determiners(ctx.tx, poll):
         delivery_log.schedule_notification_planning(ctx.tx, membership.person_id, ctx.now)
-    delivery_log.schedule_facilitator_notification_planning(ctx.tx, poll.group_id, due_at)
+    NOTIFY_FACILITATORS_JOB.schedule(ctx.tx, poll, due_at)
 
 
 def determine_single_outcome(ctx: Context, command: DetermineOutcome) -> datetime | None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import datetime
+from typing import Final
 
 from bot.domain import audit_chain
 from bot.errors import CommandError, invalid_argument_error, require_change
@@ -23,6 +24,10 @@ from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.digests import pinned_card
 from storage.engine import outbox
+from storage.engine.outbox import JobType
+from storage.polls.polls import Poll
+
+NOTIFY_FACILITATORS_JOB: Final = JobType[Poll]("decision notify_facilitators", "poll")
 
 
 def schedule_review(ctx: Context, decision: Decision, when: datetime) -> None:
@@ -33,7 +38,7 @@ def schedule_review(ctx: Context, decision: Decision, when: datetime) -> None:
     seq = audit.log_event(ctx, DecisionAudit.REVIEW_SCHEDULED, decision, {"review": audit_chain.format_timestamp(when)})
     decision.mark_changed(seq, ctx.now)
     decision.review_at = when
-    delivery_log.schedule_facilitator_notification_planning(ctx.tx, decision.group_id, when)
+    NOTIFY_FACILITATORS_JOB.schedule(ctx.tx, decision.poll, when)
 
 
 def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:

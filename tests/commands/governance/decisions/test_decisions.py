@@ -88,6 +88,21 @@ async def test_review_appears_in_the_inbox_on_its_date(world: World) -> None:
     assert "This decision is due for review" in (await ana.send_dm("/inbox")).text
 
 
+async def test_review_is_requested_of_those_who_facilitate_on_its_date(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/poll open "Adopt?"')
+    for voter in (ana, ben):
+        await voter.send("/vote P-1 yes")
+    await world.advance(days=7)
+    await ana.send('/decision review D-1 "in 30 days"')
+    await ana.send("/member role @ben facilitator")
+    await world.advance(days=29)
+
+    due = await world.advance(days=4)
+
+    assert any("This decision is due for review" in text for text in due.list_dms("ben"))
+
+
 # Determined by a facilitator
 
 
@@ -369,6 +384,18 @@ async def test_other_facilitators_are_asked_when_an_outcome_is_overdue(world: Wo
     await ana.send("/member role @ben facilitator")
     await ana.send('/poll open "Adopt?" closes:"in 14 days"')
     await world.advance(days=16, minutes=-1)
+
+    overdue = await world.advance(days=2)
+
+    assert any("Determine the outcome" in text for text in overdue.list_dms("ben"))
+
+
+async def test_facilitator_appointed_after_the_poll_is_asked_when_its_outcome_is_overdue(world: World) -> None:
+    ana, *_ = await create_group(world, charter='ietf-rough-consensus overrides:"determination_period=7 days"')
+    await ana.send('/poll open "Adopt?" closes:"in 14 days"')
+    await world.advance(days=15)
+    await ana.send("/member role @ben facilitator")
+    await world.advance(days=6, minutes=-1)
 
     overdue = await world.advance(days=2)
 
