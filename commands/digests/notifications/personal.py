@@ -27,8 +27,10 @@ from commands.digests.notifications.issues import format_reader_title, render_di
 from commands.digests.selectors.content import collect_digest
 from commands.digests.selectors.schedules import get_reader_timezone
 from commands.digests.views import format_public_subject
+from storage import audit
 from storage.account import delivery_log, notifications
 from storage.account.notifications import NotificationSettings
+from storage.audit_kinds import DigestAudit
 from storage.digests import schedules, subscriptions
 from storage.digests.schedules import DigestIssue, DigestSchedule
 from storage.members import memberships, people
@@ -104,10 +106,22 @@ def list_local_items(ctx: Context) -> Iterator[InboxItem]:
             yield from _list_item_with_news(_make_reader(ctx, group.id, start, following or end), end, schedule, None)
 
 
+def _predates_schedule(ctx: Context, schedule: DigestSchedule, end: datetime) -> bool:
+    """Return whether a digest is unsent, and its time had already passed when the schedule was set."""
+    key = _make_key(schedule.group_id, end)
+    if any(item.entity_key == key for item in notifications.list_notified_items(ctx.tx, ctx.person_id)):
+        return False
+    changes = audit.list_entries_since(ctx.tx, schedule.group_id, [DigestAudit.SCHEDULED], end)
+    return any(audit.get_facts(ctx.tx, change.group_id, change.seq)["to"] == schedule.audience for change in changes)
+
+
 def _find_local_period_start(
     ctx: Context, schedule: DigestSchedule, end: datetime, group_end: datetime
 ) -> datetime | None:
-    """Return the end of a reader's last digest, or None if they have had this one on another clock.
+    """Return the end of a reader's last digest, or None if this one is not to be sent.
+
+    It is not sent if they have had it on another clock, or if it predates the schedule. A reader's first digest is
+    sent even then, because the next would not cover its period.
 
     `end` and `group_end` are the same hour on the reader's clock and on the group's.
     """
@@ -121,7 +135,7 @@ def _find_local_period_start(
     ):
         return None
     if ends := local_ends | issue_ends:
-        return max(ends)
+        return None if _predates_schedule(ctx, schedule, end) else max(ends)
     # Their first digest begins where the group's does, or at that hour on their clock if it is ahead.
     lead = max(group_end - end, timedelta())
     boundaries = (schedule.period_end, *(issue.period_start for issue in issues))

@@ -88,6 +88,24 @@ async def test_first_digest_on_a_later_clock_is_sent_although_the_groups_was_emp
     assert ["Tea?\nNo result" in text for text in messages if "Audit log hash" in text] == [True], messages
 
 
+@pytest.mark.parametrize(("day", "is_first"), [(2, True), (9, False)])
+async def test_new_schedule_sends_only_a_first_digest_for_an_hour_that_has_passed(
+    world: World, day: int, is_first: bool
+) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send("/settings zone:Asia/Tokyo")
+    await open_weekly_poll(ben, "Coffee?", "in 2 hours")
+    await world.advance_to(local_to_utc("Asia/Tokyo", 2026, 12, day, 12, 0))
+    await open_weekly_poll(ben, "Tea?", "in 2 hours")
+    await world.advance(hours=6)
+
+    await ana.send('/digest schedule "every wednesday 17:00"')
+    weeks = [(await world.advance(days=days)).list_dms("ana") for days in (2, 7)]
+
+    has_result = [any("Audit log hash" in text and "Tea?\nNo result" in text for text in week) for week in weeks]
+    assert has_result == [is_first, not is_first]
+
+
 async def test_more_than_five_entries_are_counted_and_paginated(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for number in range(7):
