@@ -60,6 +60,7 @@ async def test_only_coordinators_see_channels_and_can_change_settings(site: Site
 
     await site.world.get_actor("ana").send('/member role "Amina Diallo" coordinator')
     page = await amina.get("/harmattan/settings/joining")
+    assert page.visible_text.count("one person could join several times") == 1
     everybody = re.findall(r'type="radio" name="press" value="([^"]+)"', page.text)[2]
     await amina.click("Save", page, press=unescape(everybody))
     assert f'value="{everybody}" checked' in (await amina.get("/harmattan/settings/joining")).text
