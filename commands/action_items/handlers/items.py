@@ -38,7 +38,7 @@ from commands.action_items.commands import (
 )
 from commands.action_items.domain import ItemChange, ItemSnapshot, ListQuery
 from commands.action_items.services import due_dates, lifecycle
-from commands.action_items.services.lifecycle import added_in_meeting_hook
+from commands.action_items.services.lifecycle import added_in_meeting_hook, minutes_warning_hook
 from commands.action_items.views import cards, chat_list
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
@@ -82,6 +82,8 @@ def add_action_item(ctx: Context, command: AddActionItem) -> Reply:
     item = lifecycle.add_item(ctx, command)
     reply = cards.render_added(item, notifications.forecast_assignment(ctx, item), ctx.now)
     if command.meeting:
+        for render_warning in ctx.registry.get_hooks(minutes_warning_hook):
+            reply = reply.followed_by(render_warning(ctx, command.meeting))
         for render_meeting in ctx.registry.get_hooks(added_in_meeting_hook):
             reply = reply.followed_by(render_meeting(ctx, command.meeting))
     return reply

@@ -24,6 +24,7 @@ from commands.action_items.commands import ImportActionItems
 from commands.action_items.domain import PastedItem
 from commands.action_items.services import importing, lifecycle
 from commands.action_items.services.importing import PastedActionItems
+from commands.action_items.services.lifecycle import minutes_warning_hook
 from commands.action_items.views import cards
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
@@ -89,7 +90,7 @@ async def _import_in_steps(command: ImportActionItems, steps: StepRunner[UnitOfW
                 reason=error.text,
             )
             raise CommandError(text, error.code) from error
-    return lambda ctx: _finish_import(ctx, lines, keys)
+    return lambda ctx: _finish_import(ctx, command, lines, keys)
 
 
 def _format_origin(command: ImportActionItems) -> dict[str, str]:
@@ -98,7 +99,7 @@ def _format_origin(command: ImportActionItems) -> dict[str, str]:
     return {name: value for name, value in origin.items() if value}
 
 
-def _finish_import(ctx: Context, lines: list[PastedItem], keys: list[str]) -> Reply:
+def _finish_import(ctx: Context, command: ImportActionItems, lines: list[PastedItem], keys: list[str]) -> Reply:
     if ctx.request.draft_key:
         _require_unused_preview(ctx)
         ctx.tx.store_reply(f"import {ctx.request.draft_key}", ctx.now, "")
@@ -110,6 +111,7 @@ def _finish_import(ctx: Context, lines: list[PastedItem], keys: list[str]) -> Re
     return Reply.from_parts(
         planned.confirm(line, make_undo_buttons(ctx, ImportActionItems, ImportedItems(keys))),
         _render_rows(ctx, unseen) if unseen else None,
+        [render(ctx, command.meeting) for render in ctx.registry.get_hooks(minutes_warning_hook) if command.meeting],
     )
 
 

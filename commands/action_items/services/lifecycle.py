@@ -45,6 +45,8 @@ from storage.polls.polls import Poll
 
 added_in_meeting_hook: Final = ExtensionPoint[Callable[[Context, str], Iterable[Block]]]()
 """`(ctx, meeting_key)`: what follows the confirmation of an action item that was added from a meeting."""
+minutes_warning_hook: Final = ExtensionPoint[Callable[[Context, str], Iterable[Block]]]()
+"""`(ctx, meeting_key_or_short_id)`: a warning, if the meeting's minutes can take no more action items."""
 
 
 def add_item(

@@ -377,3 +377,19 @@ async def test_past_meeting_takes_the_action_items_that_came_from_it(world: Worl
     minutes = (await ben.send("/minutes M-2")).text
     assert minutes.count("New action item") == 2
     assert all(title in minutes for title in ("In the call", "From the record"))
+
+
+@pytest.mark.parametrize(
+    "line", ['/action "Book the hall" @ben', '/action import "ben to book the hall" confirmed:yes']
+)
+async def test_action_item_for_approved_minutes_is_added_with_a_warning(members: list[Actor], line: str) -> None:
+    ana = members[0]
+    await ana.send(PAST_MEETING)
+    assert "have been approved" not in (await ana.send('/action "Pay the bill" meeting:M-1')).text
+    await ana.send("/minutes approve M-1 confirmed:yes")
+
+    added = await ana.send(f"{line} meeting:M-1")
+
+    assert "These minutes have been approved and cannot be changed." in added.text
+    assert "Add correction" in added.text
+    assert "Book the hall" in (await ana.send("/action A-2")).text
