@@ -9,8 +9,8 @@ import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from bot.domain.audit_export import parse_checkpoint
+from tests.commands.community.groups.test_overview import open_home
 from tests.commands.digests.test_digests import list_digests, open_weekly_poll
-from tests.integration.test_overview import open_home
 from tests.support.chat.notation import format_view, render_notation
 from tests.support.harness import START, Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group

@@ -1,4 +1,4 @@
-"""The boundaries of the planner's rules. Its scenarios are in tests/integration/test_delivery.py."""
+"""The boundaries of the planner's rules. Its scenarios are in test_delivery.py."""
 
 from __future__ import annotations
 

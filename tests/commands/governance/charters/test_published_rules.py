@@ -13,9 +13,11 @@ from adapters.console.simulation import StepResult
 from bot.contracts.interactions import Reply
 from tests.support.harness import World, format_response
 
+pytestmark = pytest.mark.all_modules
+
 SCRIPTS = {
     play.stem: play.read_text("utf-8").splitlines()
-    for play in (Path(__file__).parents[2] / "tests" / "data" / "published-rules").glob("*.play")
+    for play in (Path(__file__).parents[4] / "tests" / "data" / "published-rules").glob("*.play")
 }
 
 

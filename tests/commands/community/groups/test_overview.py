@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
+
 from adapters.slack.responses import MAX_HOME_TAB_BLOCKS, render_home_view
 from bot.contracts.interactions import Reply
 from tests.adapters.slack import contract, limit_checks
 from tests.support.chat.notation import render_notation
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
+
+pytestmark = pytest.mark.all_modules
 
 
 async def open_home(actor: Actor) -> Reply:

@@ -16,6 +16,8 @@ from storage.session import UnitOfWork
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
+pytestmark = pytest.mark.all_modules
+
 NAMES = ("ben", "cleo", "dev", "eli")
 
 

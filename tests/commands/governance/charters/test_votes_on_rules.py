@@ -14,6 +14,8 @@ from tests.support.scenarios.offices import (
     read_reply,
 )
 
+pytestmark = pytest.mark.all_modules
+
 PROPOSE = "/charter propose roberts-two-thirds"
 
 

@@ -24,7 +24,7 @@ from tests.support.scenarios.groups import GOVERNMENT, create_group
 
 pytestmark = pytest.mark.threads
 
-GUIDES = Path(__file__).parents[2] / "docs" / "how-to"
+GUIDES = Path(__file__).parents[4] / "docs" / "how-to"
 
 
 def make_december_time(day: int, hour: int = 0, minute: int = 0) -> datetime:

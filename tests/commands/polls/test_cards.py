@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from bot.blocks import Paragraph, Tone, find_status_tone
@@ -13,6 +14,8 @@ from tests.support.chat.notation import format_view, list_payload_texts, render_
 from tests.support.harness import START, World
 from tests.support.scenarios.groups import create_group
 from tests.support.web.site import open_site
+
+pytestmark = pytest.mark.all_modules
 
 MONDAY = START + timedelta(days=6)
 

@@ -23,6 +23,8 @@ from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.table_cases import mark_cases
 
+pytestmark = pytest.mark.all_modules
+
 PRESETS = sorted(file.stem for file in PRESETS_DIR.glob("*.toml"))
 QUESTIONS = {"P-1": "Publish the draft.", "P-2": "Raise the fee.", "P-3": "Adopt the report."}
 """Everyone supports the first. Dan opposes the second, and item 2 of the third."""

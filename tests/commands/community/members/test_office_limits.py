@@ -5,6 +5,8 @@ If one of these tests fails, the guarantee has become stronger and the document 
 
 from __future__ import annotations
 
+import pytest
+
 from bot.domain.members import Role
 from tests.support.harness import Actor, World
 from tests.support.scenarios.offices import (
@@ -19,6 +21,8 @@ from tests.support.scenarios.offices import (
     read_reply,
 )
 from tests.support.scenarios.rotations import list_turn_holders
+
+pytestmark = pytest.mark.all_modules
 
 
 async def test_coordinator_can_visibly_change_the_roll_before_the_record_date(

@@ -13,8 +13,6 @@ from tests.support.harness import World, format_response
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import send_batch
 
-pytestmark = pytest.mark.small
-
 
 class Promise(NamedTuple):
     """Patterns for an open card and for the same card once it has closed, and whether a decision follows."""

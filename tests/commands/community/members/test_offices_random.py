@@ -48,7 +48,7 @@ from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.offices import advance_past_poll, cast_ballots
 from tests.support.snapshot import cached_setup
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.all_modules, pytest.mark.slow]
 
 HOLDER, SUCCESSOR = "hal", "ada"
 INSIDERS = (HOLDER, "ivy", "jon")

@@ -29,10 +29,10 @@ from tests.support.scenarios.offices import (
 from tests.support.scenarios.poll_group import list_audit_facts, send_batch
 from tests.support.table_cases import mark_cases
 
-pytestmark = pytest.mark.postgres(fuzz=True)
+pytestmark = [pytest.mark.all_modules, pytest.mark.postgres(fuzz=True)]
 
 FRIENDS = [f"f{number}" for number in range(9)]
-PRESETS = sorted(page.stem for page in (Path(__file__).parents[2] / "docs" / "charters").glob("*.md"))
+PRESETS = sorted(page.stem for page in (Path(__file__).parents[4] / "docs" / "charters").glob("*.md"))
 
 # The roll
 
