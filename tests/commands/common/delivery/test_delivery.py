@@ -1,4 +1,4 @@
-"""Reminders, digests and results arrive when they were promised, and the delivery log says why if they do not."""
+"""Notices of deadlines and results arrive when they were promised, and the delivery log says why if they do not."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import asyncio
 import logging
 import re
 from collections.abc import AsyncIterator
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -20,6 +20,13 @@ from storage.services import personal_data
 from storage.session import UnitOfWork
 from tests.support.chat.flaky_gateway import make_outage_error
 from tests.support.scenarios.chat_and_email import ChatAndEmailWorld, open_chat_and_email_world
+from tests.support.scenarios.december import (
+    advance_to,
+    make_december_time,
+    open_tea_group,
+    pass_poll,
+    read_outcomes,
+)
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 
 pytestmark = pytest.mark.threads
@@ -27,151 +34,15 @@ pytestmark = pytest.mark.threads
 GUIDES = Path(__file__).parents[4] / "docs" / "how-to"
 
 
-def make_december_time(day: int, hour: int = 0, minute: int = 0) -> datetime:
-    """Return a time in December 2026, whose 1st is a Tuesday."""
-    return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
-
-
 @pytest.fixture
 async def tea(pooled_database_url: str) -> AsyncIterator[ChatAndEmailWorld]:
-    """Provide a group coordinated by Ana, with Ben as a member, on Tuesday 1 December at 10:00 UTC."""
-    async with open_chat_and_email_world(pooled_database_url, make_december_time(1, 10)) as tea:
-        await create_group(tea.world, members={"ana": GOVERNMENT})
-        await tea.publish_page("ana", "tea")
-        await tea.send("ben", '/member join "civil society"')
+    async with open_tea_group(pooled_database_url) as tea:
         yield tea
-
-
-async def advance_to(tea: ChatAndEmailWorld, day: int, hour: int = 0, minute: int = 0) -> None:
-    """Advance the clock to a time in December 2026."""
-    await tea.world.advance_to(make_december_time(day, hour, minute))
-
-
-async def read_outcomes(tea: ChatAndEmailWorld, name: str, short_id: str | None = None) -> list[tuple[str, str, str]]:
-    """Return the kind, state and reason of a person's entries in the delivery log."""
-    return [(entry.kind, entry.state, entry.reason) for entry in await tea.read_log(name, short_id)]
-
-
-async def read_digest_outcomes(tea: ChatAndEmailWorld, name: str) -> list[tuple[str, str]]:
-    """Return the state and reason of a person's digests in the delivery log."""
-    return [(state, reason) for kind, state, reason in await read_outcomes(tea, name) if kind == "digest"]
-
-
-async def pass_poll(tea: ChatAndEmailWorld, question: str) -> None:
-    """Open a poll, have Ana and Ben vote yes, and close it."""
-    await tea.send("ana", f'/poll open "{question}" closes:"in 2 days"')
-    short_id = re.findall(r"P-\d+", tea.list_messages("#main", question)[0].text)[0]
-    for name in ("ana", "ben"):
-        await tea.send(name, f"/poll vote {short_id} yes")
-    await tea.send("ana", f"/poll close {short_id}")
 
 
 def make_permanent_error(failure: DeliveryFailure) -> GatewayError:
     """Build the error for a delivery that has failed permanently."""
     return GatewayError("refused", permanent=True, failure=failure)
-
-
-# Requested reminders
-
-
-async def test_a_reminder_for_a_quiet_day_arrives_as_confirmed(tea: ChatAndEmailWorld) -> None:
-    result = await tea.send("ben", '/remind "Agenda" saturday')
-    assert "Sat 5 Dec, 09:00" in result.text
-    await advance_to(tea, 14)
-    assert tea.list_times("ben", "Agenda") == ["Sat 5 09:00"]
-    assert await read_outcomes(tea, "ben", "N-1") == [("requested", "sent", "scheduled")]
-
-
-async def test_reminders_on_consecutive_days_each_arrive_on_their_day(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ben", '/remind "One" wednesday')
-    await tea.send("ben", '/remind "Two" thursday')
-    await advance_to(tea, 14)
-    assert (tea.list_times("ben", "One"), tea.list_times("ben", "Two")) == (["Wed 2 09:00"], ["Thu 3 09:00"])
-
-
-@pytest.mark.parametrize(
-    "line",
-    [
-        "/settings at:18:00",
-        "/settings messages:channel",
-        "/settings messages:weekly",
-        '/away until:"8 december"',
-    ],
-)
-async def test_settings_and_absences_do_not_move_a_reminder(tea: ChatAndEmailWorld, line: str) -> None:
-    await tea.send("ben", line)
-    assert "Thu 3 Dec, 09:00" in (await tea.send("ben", '/remind "Agenda" thursday')).text
-    await advance_to(tea, 14)
-    assert tea.list_times("ben", "Agenda") == ["Thu 3 09:00"]
-
-
-async def test_a_reminder_in_the_past_is_refused(tea: ChatAndEmailWorld) -> None:
-    result = await tea.send("ben", '/remind "Agenda" "30 november 2026 9:00"', expect="refusal")
-    assert "is in the past" in result.text
-    assert await tea.read_log("ben") == []
-
-
-async def test_simultaneous_reminders_are_all_delivered(tea: ChatAndEmailWorld) -> None:
-    for number in range(12):
-        await tea.send("ben", f'/remind "Task {number}." thursday')
-    await advance_to(tea, 4)
-    assert all(tea.list_times("ben", f"Task {number}.") == ["Thu 3 09:00"] for number in range(12))
-    assert len(tea.list_messages("ben")) == 2
-
-
-async def test_reminder_of_a_former_member_is_logged_as_dropped(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ben", '/remind "Agenda" thursday')
-    await tea.send("ben", "/member leave confirmed:yes")
-    await advance_to(tea, 4)
-    assert await read_outcomes(tea, "ben", "N-1") == [("requested", "dropped", "not_a_member")]
-
-
-@pytest.mark.parametrize(("rejoins_after_days", "resumes"), [(4, True), (40, False)])
-async def test_a_repeating_reminder_resumes_if_its_author_rejoins_soon(
-    tea: ChatAndEmailWorld, rejoins_after_days: int, resumes: bool
-) -> None:
-    await tea.send("ben", '/remind "Agenda" "every thursday 9:00"')
-    await tea.send("ben", '/remind "Slides" wednesday')
-    await tea.send("ben", "/member leave confirmed:yes")
-    await tea.world.advance(days=rejoins_after_days)
-    await tea.send("ben", '/member join "civil society"')
-    listed = (await tea.send("ben", "/reminder list")).text
-    assert ("Agenda" in listed, "Slides" in listed) == (resumes, False)
-    await tea.world.advance(days=14)
-    assert tea.list_times("ben", "Agenda") == (["Thu 10 09:00", "Thu 17 09:00"] if resumes else [])
-    assert (("requested", "sent", "scheduled") in await read_outcomes(tea, "ben", "N-1")) is resumes
-
-
-async def test_a_snoozed_repeating_reminder_arrives_at_the_confirmed_time(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ben", '/remind "Agenda" "every thursday 9:00"')
-    await advance_to(tea, 3, 10)
-    await tea.send("ben", '/reminder snooze N-1 "in 1 hour"')
-    text = (await tea.send("ben", '/reminder snooze N-1 "5 december 15:00"')).text
-    assert "Sat 5 Dec, 15:00" in text
-    assert "every Thursday at 09:00" in text
-    await advance_to(tea, 11)
-    assert tea.list_times("ben", "Agenda") == ["Thu 3 09:00", "Sat 5 15:00", "Thu 10 09:00"]
-
-
-async def test_marking_a_repeating_reminder_as_done_ends_its_snooze(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ben", '/remind "Agenda" "every thursday 9:00"')
-    await advance_to(tea, 3, 10)
-    await tea.send("ben", '/reminder snooze N-1 "in 1 hour"')
-    await tea.send("ben", "/reminder done N-1")
-    await advance_to(tea, 11)
-    assert tea.list_times("ben", "Agenda") == ["Thu 3 09:00", "Thu 10 09:00"]
-
-
-async def test_a_repeating_reminder_names_its_time_zone_if_the_reader_has_another(
-    tea: ChatAndEmailWorld,
-) -> None:
-    assert "at 09:00:" in (await tea.send("ben", '/remind "Own" "every thursday 9:00"')).text
-    await tea.send("ben", '/settings zone:"Asia/Kathmandu"')
-    await tea.send("ana", '/settings zone:"Pacific/Auckland"')
-    assert "at 09:00 UTC" in (await tea.send("ana", '/remind "All" "every friday 9:00" to:group')).text
-    assert (await tea.send("ben", "/reminder list")).text.count("at 09:00 UTC") == 1
-    await advance_to(tea, 5)
-    assert tea.list_times("ben", "Own") + tea.list_times("#main", "All") == ["Thu 3 03:15", "Fri 4 09:00"]
 
 
 # Deadlines
@@ -434,104 +305,6 @@ async def test_non_voting_office_holder_is_notified_of_their_recall(tea: ChatAnd
     await tea.send("ben", "/member recall @zoe")
     await advance_to(tea, 27)
     assert tea.list_times("zoe", "Should ben replace zoe as coordinator?") == ["Mon 21 10:02"]
-
-
-# Digests
-
-
-async def test_digest_is_sent_separately_at_its_scheduled_time(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", "/settings at:7:00")
-    await tea.send("ana", '/poll open "Adopt?" closes:"8 december 12:00"')
-    await advance_to(tea, 8)
-    assert tea.list_times("ana", "Adopt?") == ["Mon 7 07:00", "Mon 7 09:00"]
-    (digest,) = tea.list_messages("ana", "Your week in Tea")
-    assert (digest.received_at, digest.is_silent) == (make_december_time(7, 9), False)
-
-
-async def test_digest_is_sent_during_an_absence(tea: ChatAndEmailWorld) -> None:
-    await advance_to(tea, 3, 10)
-    await pass_poll(tea, "Adopt?")
-    await advance_to(tea, 5, 10)
-    await tea.send("ana", '/away until:"8 december"')
-    await advance_to(tea, 22)
-    assert tea.list_times("ana", "Adopt? · Passed") == ["Mon 7 09:00"]
-
-
-@pytest.mark.parametrize("count", [4, 7])
-async def test_digest_lists_up_to_five_decisions(tea: ChatAndEmailWorld, count: int) -> None:
-    await tea.send("ana", '/poll open "Still open?" closes:"8 december 12:00"')
-    for number in range(count):
-        await pass_poll(tea, f"Question {number}?")
-    await advance_to(tea, 8)
-    (digest,) = tea.list_messages("ana", "Your week in Tea")
-    assert [f"Question {n}?" in digest.text for n in range(count)] == [n < 5 for n in range(count)]
-    assert ("and 2 more" in digest.text) == (count == 7)
-
-
-async def test_the_digest_names_more_than_three_polls_without_a_result(tea: ChatAndEmailWorld) -> None:
-    for number in range(5):
-        await tea.send("ana", f'/poll open "Question {number}?" closes:"4 december 12:00"')
-    await advance_to(tea, 8)
-    assert tea.list_messages("ana", "Your week in Tea")[0].text.count("No result.") == 5
-
-
-async def test_result_at_the_digest_time_appears_in_exactly_one_digest(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", '/poll open "Just before?" closes:"7 december 9:00"')
-    await advance_to(tea, 7, 9)
-    await pass_poll(tea, "Just after?")
-    await advance_to(tea, 22)
-    assert tea.list_times("ana", "Just before?\nNo result") == ["Mon 7 09:00"]
-    assert tea.list_times("ana", "Just after? · Passed") == ["Mon 14 09:00"]
-
-
-async def test_digest_period_leaves_out_a_quiet_week(tea: ChatAndEmailWorld) -> None:
-    await pass_poll(tea, "First?")
-    await advance_to(tea, 16)
-    await pass_poll(tea, "Second?")
-    await advance_to(tea, 22)
-    first, second = (message.text for message in tea.list_messages("ana", "Your week"))
-    assert "Tue 1 Dec to Mon 7 Dec" in first
-    assert "Mon 14 Dec to Mon 21 Dec" in second
-    assert await read_digest_outcomes(tea, "ana") == [
-        ("sent", "scheduled"),
-        ("dropped", "nothing_to_report"),
-        ("sent", "scheduled"),
-    ]
-
-
-async def test_a_digest_with_results_of_several_weeks_is_not_called_a_week(tea: ChatAndEmailWorld) -> None:
-    await pass_poll(tea, "Adopt?")
-    await tea.simulate_downtime(make_december_time(23, 12) - tea.now)
-    (digest,) = tea.list_messages("ana", "Adopt? · Passed")
-    assert digest.text.startswith("Digest for Tea")
-    assert "Tue 1 Dec to Wed 23 Dec" in digest.text
-    assert await read_digest_outcomes(tea, "ana") == [("sent", "downtime")]
-
-
-async def test_a_monthly_digest_does_not_say_week(tea: ChatAndEmailWorld) -> None:
-    result = await tea.send("ana", '/digest schedule "FREQ=MONTHLY;BYMONTHDAY=7;BYHOUR=9;BYMINUTE=0"')
-    assert "Your next digest is due Mon 7 Dec, 09:00" in result.text
-    await pass_poll(tea, "Adopt?")
-    await advance_to(tea, 8)
-    (digest,) = tea.list_messages("ana", "Adopt? · Passed")
-    for text in (digest.text, digest.subject, (await tea.send("ana", "/digest show")).text):
-        assert "week" not in text.lower()
-
-
-async def test_digest_is_not_sent_to_a_member_who_disabled_direct_messages(tea: ChatAndEmailWorld) -> None:
-    await tea.send("ana", "/settings messages:off")
-    assert "ana will not receive the digest" in (await tea.send("ana", '/digest schedule "every friday 9:00"')).text
-    await pass_poll(tea, "Adopt?")
-    await advance_to(tea, 5)
-    assert tea.list_messages("ana") == []
-    assert await read_digest_outcomes(tea, "ana") == [("dropped", "opted_out")]
-
-
-async def test_the_digest_follows_a_new_time_zone_of_the_group(tea: ChatAndEmailWorld) -> None:
-    await pass_poll(tea, "Adopt?")
-    await tea.send("ana", '/group settings zone:"Africa/Nairobi"')
-    await advance_to(tea, 8)
-    assert tea.list_times("ana", "Your week in Tea") == ["Mon 7 06:00"]
 
 
 # Email members
