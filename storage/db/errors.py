@@ -26,7 +26,7 @@ class StorageErrorKind(StrEnum):
     FOREIGN_DATABASE = "foreign_database"
     SCHEMA_TOO_NEW = "schema_too_new"
     SCHEMA_TOO_OLD = "schema_too_old"
-    UNRELEASED_SCHEMA = "unreleased_schema"
+    SCHEMA_UNSUPPORTED = "schema_unsupported"
     UNRESTORED_BACKUP = "unrestored_backup"
     INCOMPLETE_COPY = "incomplete_copy"
     NOT_EMPTY = "not_empty"

@@ -1,7 +1,5 @@
-"""${message}.
-
-Version ${up_revision}, after ${down_revision | comma,n}.
-"""
+<%! from storage.polls.secret_ballots import UNLOG_SECRETS_SQL %>\
+"""${message}."""
 
 from __future__ import annotations
 
@@ -16,3 +14,8 @@ depends_on = None
 
 def upgrade() -> None:
     ${upgrades if upgrades else "pass"}
+% if down_revision is None:
+
+    if op.get_bind().dialect.name == "postgresql":
+        op.execute(${repr(UNLOG_SECRETS_SQL)})
+% endif

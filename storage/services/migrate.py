@@ -90,10 +90,8 @@ def _make_unique_path(path: Path) -> Path:
     return path
 
 
-def upgrade_schema(
-    database: Database, revision: str = "head", on_upgraded: Callable[[str], None] = lambda version: None
-) -> None:
-    """Run the migrations up to a revision in one transaction. `on_upgraded` receives each version that is reached.
+def upgrade_schema(database: Database, on_upgraded: Callable[[str], None] = lambda version: None) -> None:
+    """Run the pending migrations in one transaction. `on_upgraded` receives each version that is reached.
 
     Raises:
         StorageError: A migration failed, or would leave dangling foreign keys.
@@ -105,7 +103,7 @@ def upgrade_schema(
         config = make_alembic_config(connection)
         config.attributes["on_upgraded"] = on_upgraded
         try:
-            command.upgrade(config, revision)
+            command.upgrade(config, "head")
         except (sa.exc.SQLAlchemyError, CommandError) as error:
             reason = str(error).partition("\n")[0]
             raise to_storage_error(error) or StorageError(

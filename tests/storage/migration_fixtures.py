@@ -1,11 +1,8 @@
-"""Databases with rows in every table, the dumps of releases, and trial migrations."""
+"""Databases with rows in every table, and trial migrations."""
 
 from __future__ import annotations
 
-import json
 import shutil
-import sqlite3
-from contextlib import closing
 from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -24,13 +21,13 @@ from storage.groups import mailing_lists
 from storage.integrations import webhooks
 from storage.members.invitations import InviteeEmail
 from storage.services import outages, retention, sent_emails
+from storage.services.copy import copy_database
 from storage.services.database_vault import DatabaseVault
-from storage.services.migrate import upgrade_schema
 from tests.support.docs import new_features
 from tests.support.harness import World
 from tests.support.scenarios.linked_accounts import add_linked_account, request_link_code
 
-RELEASES_DIR = Path(__file__).parent / "releases"
+FILLING_SCRIPT = Path(__file__).with_name("filled.play")
 
 
 async def fill_database(path: Path) -> datetime:
@@ -39,7 +36,7 @@ async def fill_database(path: Path) -> datetime:
     world.simulation.checks_limits = False
     await world.simulation.open()
     try:
-        lines, faults = parse_script((RELEASES_DIR / "filled.play").read_text(encoding="utf-8"))
+        lines, faults = parse_script(FILLING_SCRIPT.read_text(encoding="utf-8"))
         assert not faults, faults
         for line in lines:
             step = await run_script_line(world.simulation, line)
@@ -93,72 +90,14 @@ async def _add_remaining_rows(world: World) -> None:
     await world.app.store.write(lambda tx: revocations.revoke_account_links_and_sessions(tx, reader, world.now))
 
 
-def write_dump(path: Path, file: Path) -> None:
-    """Write the rows of an SQLite database to a JSON file.
-
-    Raises:
-        AssertionError: A table is empty.
-    """
-    with closing(sqlite3.connect(path)) as database:
-        tables = {
-            table: _read_rows(database, table)
-            for (table,) in database.execute(
-                "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%' ORDER BY name"
-            )
-        }
-    empty = [table for table, rows in tables.items() if len(rows) == 1]
-    assert not empty, f"Nothing is in {', '.join(empty)}: add a line to {RELEASES_DIR / 'filled.play'}."
-    parts = []
-    for table, rows in tables.items():
-        parts.append(f'"{table}": [\n' + ",\n".join(json.dumps(row, ensure_ascii=False) for row in rows) + "\n]")
-    file.write_text("{\n" + ",\n".join(parts) + "\n}\n", encoding="utf-8")
-
-
-def _read_rows(database: sqlite3.Connection, table: str) -> list[Any]:
-    """Return the names of the columns, followed by each row."""
-    found = database.execute(f'SELECT * FROM "{table}"')
-    return [[column[0] for column in found.description], *map(list, found)]
-
-
-def list_releases() -> list[str]:
-    """List the versions whose data has been saved."""
-    return sorted(path.name for path in RELEASES_DIR.iterdir() if path.is_dir())
-
-
-def read_samples(release: str) -> dict[str, Any]:
-    """Return what a release's data leaves outside the database, such as buttons, links and the time."""
-    return dict(json.loads((RELEASES_DIR / release / "samples.json").read_bytes()))
-
-
-def load_dump(database: Database, release: str) -> datetime:
-    """Give an empty database a release's schema and rows, and return the time at which their history ends."""
-    tables = json.loads((RELEASES_DIR / release / "dump.json").read_text(encoding="utf-8"))
-    at = datetime.fromisoformat(read_samples(release)["at"])
-    _, (version,) = tables.pop("alembic_version")
-    upgrade_schema(database, version)
-    with database.begin_schema_change() as connection:
-        order = list(tables)  # SQLite checks references at the end of the migration.
-        if not database.is_sqlite:
-            order = [table for table, _ in sa.inspect(connection).get_sorted_table_and_fkc_names() if table]
-        for table in order:
-            if len(tables.get(table, ())) > 1:
-                _insert_rows(connection, table, *tables[table])
-    return at
-
-
-def _insert_rows(connection: sa.Connection, table: str, columns: list[str], *rows: list[Any]) -> None:
-    names = ", ".join(f'"{column}"' for column in columns)
-    if connection.dialect.name == "sqlite":
-        marks = ", ".join("?" * len(columns))
-        connection.exec_driver_sql(f'INSERT INTO "{table}" ({names}) VALUES ({marks})', [*map(tuple, rows)])
-        return
-    # PostgreSQL reads each text as the type of its column.
-    marks = ", ".join(["%s"] * len(columns))
-    texts = [tuple(None if value is None else str(value) for value in row) for row in rows]
-    connection.exec_driver_sql(f'INSERT INTO "{table}" ({names}) VALUES ({marks})', texts)
-    if "id" in columns and isinstance(rows[0][columns.index("id")], int):
-        last = f'(SELECT max(id) FROM "{table}")'
-        connection.exec_driver_sql(f"""SELECT setval(pg_get_serial_sequence('"{table}"', 'id'), {last})""")
+def load_filled_file(path: Path, url: str) -> Database:
+    """Copy a file from `fill_database` into an empty database of either kind."""
+    database = Database(url)
+    if database.path is None:
+        copy_database(Database(f"sqlite:///{path}"), database, lambda done, total: None)
+    else:
+        shutil.copyfile(path, database.path)
+    return database
 
 
 # Trial migrations
@@ -186,7 +125,7 @@ def upgrade():{upgrade}
 def copy_migrations(folder: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Use a copy of the migrations for the rest of the test, and return its directory."""
     copy = shutil.copytree(MIGRATIONS_DIR.parent, folder / "migrations") / MIGRATIONS_DIR.name
-    for module in ("storage.db.database", "storage.services.migrate"):
+    for module in ("storage.db.database", "storage.services.migrate", "storage.migrations.__main__"):
         monkeypatch.setattr(f"{module}.MIGRATIONS_DIR", copy)
     return copy
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 from datetime import datetime
 from pathlib import Path
 from typing import Any
@@ -12,7 +11,6 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import col
 
-from bot import __version__
 from storage.db.base import get_table, list_columns
 from storage.db.database import Database, create_schema
 from storage.db.errors import StorageError, StorageErrorKind
@@ -21,8 +19,7 @@ from storage.decisions.decisions import Decision
 from storage.groups.tables import Person
 from storage.services import copy
 from storage.services.copy import copy_database, copy_rows
-from storage.services.migrate import migrate_database
-from tests.storage import migration_fixtures
+from tests.storage.migration_fixtures import load_filled_file
 from tests.support.database.postgres import DatabasePool
 from tests.support.database.verification import tamper_with_database, update_with_log
 from tests.support.harness import START, World
@@ -50,23 +47,15 @@ def add_person(database: Database) -> int:
 
 
 @pytest.fixture
-def filled(tmp_path: Path) -> Database:
-    """An SQLite database with a release's rows, migrated to the current schema."""
-    database = Database(f"sqlite:///{tmp_path}/source.db")
-    now = migration_fixtures.load_dump(database, __version__)
-    migrate_database(database, now)
-    return database
+def filled(filled_file: tuple[Path, datetime], tmp_path: Path) -> Database:
+    """An SQLite database with rows in every table."""
+    path, _ = filled_file
+    return load_filled_file(path, f"sqlite:///{tmp_path}/source.db")
 
 
 def test_round_trip_keeps_every_row_and_id_counter(
-    filled_file: tuple[Path, datetime],
-    databases: DatabasePool,
-    tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
+    filled: Database, databases: DatabasePool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    path, _ = filled_file
-    shutil.copyfile(path, tmp_path / "source.db")
-    filled = Database(f"sqlite:///{tmp_path}/source.db")
     monkeypatch.setattr(copy, "COPY_BATCH_SIZE", 2)
     deleted_id = add_person(filled)
     with filled.engine.begin() as connection:

@@ -140,8 +140,7 @@ def test_wrong_key_and_other_databases_get_their_own_advice(original: Export, ru
         ("UPDATE poll SET question = 'Black tea?'", "Tea: Poll P-1: question differs from the audit log."),
         ("UPDATE ballot SET choice = 'yes'", "Tea: Vote of ana (#1) in P-1: choice differs"),
         ("UPDATE alembic_version SET version_num = '9999'", "Update Convenor on this server"),
-        ("UPDATE alembic_version SET version_num = '0000'", MALFORMED),
-        ("UPDATE alembic_version SET version_num = '0001'; DROP TABLE roll_entry", "from a development version"),
+        ("UPDATE alembic_version SET version_num = '0009'", "open it with Convenor 0.3.0"),
         ("CREATE VIEW cups AS SELECT 1", MALFORMED),
         ('CREATE TABLE "\x1b[2Jcups" (id)', "tables that Convenor does not know"),
         ("""UPDATE "group" SET status = 'sleeping'""", MALFORMED),
@@ -191,6 +190,18 @@ def test_migrated_export_is_checked_too(
     edit_and_sign(original, tmp_path / "signed.db", script)
     add_migration(tmp_path, monkeypatch)
     assert message in run_import(tmp_path / "signed.db", original.key)[1]
+
+
+def test_export_of_an_earlier_version_is_migrated_in_a_copy(
+    original: Export, tmp_path: Path, run_import: RunImport, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    content = original.file.read_bytes()
+    add_migration(tmp_path, monkeypatch)
+    code, output = run_import(original.file, original.key)
+    assert code == 0, output
+    assert original.file.read_bytes() == content
+    with closing(sqlite3.connect(tmp_path / "new.db")) as connection:
+        assert connection.execute('SELECT description FROM "group"').fetchall() == [("About Tea",)]
 
 
 def test_name_cannot_control_the_terminal(original: Export, tmp_path: Path, run_import: RunImport) -> None:

@@ -16,11 +16,8 @@ from bot.errors import ErrorCode
 from storage.db.database import Database
 from storage.polls import secret_ballots, secret_keys
 from storage.polls.secret_keys import KEY_FILE_SUFFIX, open_key_file
-from storage.services.migrate import migrate_database
 from storage.services.store import Store
-from tests.storage.migration_fixtures import load_dump
 from tests.support.database.pgbouncer import start_pgbouncer
-from tests.support.database.postgres import DatabasePool
 from tests.support.harness import TIMEOUT_SECONDS, Actor, World
 from tests.support.scenarios.groups import CIVIL, create_group
 
@@ -182,25 +179,6 @@ async def test_outdated_key_is_erased_instead_of_restored(postgres_url: str) -> 
     assert await start_instance_with_key(postgres_url, 1, outdated) is None
     assert outdated not in get_key_file(postgres_url).read_text()
     assert await start_instance_with_key(postgres_url, 1, "current") == "current"
-
-
-@pytest.mark.parametrize("has_key_during_upgrade", [True, False])
-async def test_poll_of_the_first_release_gets_only_its_own_key_back(
-    databases: DatabasePool, has_key_during_upgrade: bool
-) -> None:
-    url = databases.create_database(empty=True)
-    database = Database(url)
-    now = load_dump(database, "0.1.0")
-    with database.engine.begin() as connection:
-        query = "SELECT poll_id, secret FROM poll_secret JOIN secret_ballot USING (poll_id) LIMIT 1"
-        poll_id, key = connection.exec_driver_sql(query).one()
-        connection.exec_driver_sql("ANALYZE poll_secret" if has_key_during_upgrade else "TRUNCATE poll_secret")
-    migrate_database(database, now)
-    assert not has_statistics_of_keys(url)
-    simulate_crash(url)
-
-    assert await start_instance_with_key(url, poll_id, "outdated") is None
-    assert await start_instance_with_key(url, poll_id, key) == key
 
 
 def has_statistics_of_keys(url: str) -> bool:

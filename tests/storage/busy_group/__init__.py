@@ -1,1 +1,0 @@
-"""The history that each release plays before it is upgraded."""
