@@ -1,4 +1,4 @@
-# A weekly test of the adapters with the latest discord.py and slack-bolt. All other checks are in .ci/run.
+# A weekly test with the newest libraries, which `pip install .` and `uv run` would choose. All other checks are in .ci/run.
 name: Newest libraries
 
 on:
