@@ -11,13 +11,13 @@ from collections.abc import Callable, Coroutine, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory, TemporaryFile
 from typing import Any, Final, Literal
-from urllib.parse import quote
+from urllib.parse import quote, urlsplit
 
 from dotenv import set_key
 from prompt_toolkit import prompt
 from prompt_toolkit.validation import Validator
 
-from adapters.common.links.public_url import PublicUrlMonitor, get_listening_url, is_local_url
+from adapters.common.links.public_url import PublicUrlMonitor, get_listening_url, is_local_url, is_loopback_url
 from adapters.discord.platform import DiscordPlatform
 from adapters.slack.platform import SlackPlatform
 from adapters.web.views.guides import DOCS_DIR
@@ -108,6 +108,7 @@ class _Setup:
             CONVENOR_SMTP_URL=self._read_smtp_url,
         )
         self._add(_check_web_url, CONVENOR_WEB_URL=lambda: self._read("Public address (https://…)"))
+        self._adopt_loopback_port()
         self._add(_check_imap, CONVENOR_IMAP_URL=self._read_imap_url)
         self._offer_test_email()
         if not is_local_url(str(self.settings.web_url)) and not _is_in_image():
@@ -130,6 +131,13 @@ class _Setup:
                 self.settings = settings
                 self.new_values |= values
                 return
+
+    def _adopt_loopback_port(self) -> None:
+        """Listen on the port of an answer such as http://localhost:9000, which no proxy forwards."""
+        url = self.new_values.get("CONVENOR_WEB_URL", "")
+        address = urlsplit(url)
+        if is_loopback_url(url) and address.scheme == "http" and address.port not in (None, self.settings.web_port):
+            self.new_values["CONVENOR_WEB_PORT"] = str(address.port)
 
     def _offer_test_email(self) -> None:
         _, email = make_web_and_email_platforms(self.settings, SystemClock())
