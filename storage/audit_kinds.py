@@ -246,12 +246,6 @@ class PollAudit(AuditKind):
     DRAW_ANNOUNCED = "poll.draw_announced"
     DRAWN = "poll.drawn"
     """A draw broke a tie."""
-    SIGNED = "poll.signed"
-    SIGNATURE_WITHDRAWN = "poll.signature_withdrawn"
-    SIGNATURE_VERIFIED = "poll.signature_verified"
-    SIGNATURE_UNVERIFIED = "poll.signature_unverified"
-    SIGNATURE_RESTORED = "poll.signature_restored"
-    SIGNATURE_REMOVED = "poll.signature_removed"
 
 
 class RecipientAudit(AuditKind):

@@ -60,12 +60,6 @@ _DRAFT_LABELS: Final[Mapping[str, Text]] = {
     PollAudit.REOPENED: Text("Draft restored"),
 }
 _LABELS_BY_METHOD: Final[Mapping[VotingMethod, Mapping[str, Text]]] = {
-    VotingMethod.SIGNATURES: {
-        PollAudit.OPENED: Text("Letter opened"),
-        PollAudit.EDITED: Text("Letter edited"),
-        PollAudit.CLOSED: Text("Letter closed"),
-        PollAudit.CANCELLED: Text("Letter cancelled"),
-    },
     VotingMethod.ANSWERS: {
         PollAudit.SCHEDULED: Text("Question scheduled"),
         PollAudit.OPENED: Text("Question asked"),

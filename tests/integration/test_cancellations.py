@@ -23,12 +23,6 @@ SUBGROUP = (
     "dan #team: /subgroup apply Tea",
     "ana: /subgroup approve Team",
 )
-SIGN_ON_LETTER = (
-    "ana: /group settings public:yes",
-    "+",
-    'ana: /call "Keep it open" asks:signatures closes:"in 9 days"',
-    'ben: /signature add P-1 "Harbour Co-op"',
-)
 
 
 @frozen
@@ -144,14 +138,6 @@ CASES = {
         "/decision show D-1",
     ),
     "poll extend": CancellationCase(POLL, f'ana: /poll extend P-1 "2 days" "{REASON}"', "Adopt the plan?", "/poll P-1"),
-    "signature add": CancellationCase(SIGN_ON_LETTER, "ben: /signature add P-1 myself", "Harbour Co-op", "/poll P-1"),
-    "signature remove": CancellationCase(
-        SIGN_ON_LETTER,
-        f'ana: /signature remove P-1 "Harbour Co-op" "{REASON}"',
-        "Harbour Co-op",
-        "/poll P-1",
-        "ben",
-    ),
     "poll cancel": CancellationCase(
         POLL, f'ana: /poll cancel P-1 "{REASON}"', "Adopt the plan?", "/poll list open", "ben"
     ),
@@ -236,8 +222,6 @@ async def test_undo_restores_every_edited_detail_of_a_meeting(world: World) -> N
     ("setup", "line", "show_line"),
     [
         (ACTION_ITEM, 'ana: /action edit A-1 "Write the summary"', "/action A-1"),
-        (SIGN_ON_LETTER, 'ana: /signature verify P-1 "Harbour Co-op"', "/poll P-1"),
-        (SIGN_ON_LETTER, 'ben: /signature add P-1 "Harbour Union"', "/poll P-1"),
     ],
 )
 async def test_undo_of_an_edit_restores_the_old_value(

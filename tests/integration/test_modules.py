@@ -157,19 +157,6 @@ LIFECYCLES = {
         record="Shortened.",
         listed_command="/comment disposition",
     ),
-    "letters": Lifecycle(
-        start=('ana: /call "Our letter" asks:signatures closes:"in 7 days"',),
-        refused_line='/call "Another text" asks:signatures',
-        finish=(
-            'ben: /signature add P-1 organisation "Growers"',
-            'dan: /signature add P-1 organisation "Ghosts"',
-            'ana: /signature remove P-1 "Ghosts" "They do not exist."',
-            "+8",
-            "ben: /poll show P-1",
-        ),
-        record="Growers",
-        listed_command="/signature add",
-    ),
     "glossary": Lifecycle(
         start=('ben: /glossary add PDP "A process"',),
         refused_line='/glossary add WG "A group"',

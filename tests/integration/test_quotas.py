@@ -125,8 +125,7 @@ async def test_comment_flood_blocks_neither_members_nor_other_polls(world: World
     await admit_newcomer(world)
     await ana.send("/group settings public:yes")
     await world.advance(days=2)
-    for line in ('/call "Draft" asks:comments', '/call "Open letter" asks:signatures'):
-        await ana.send(line)
+    await ana.send('/call "Draft" asks:comments')
     await world.get_actor("mal0").send('/comment P-1 "Spam"')
 
     def insert_comments(tx: UnitOfWork) -> None:
@@ -154,10 +153,6 @@ async def test_comment_flood_blocks_neither_members_nor_other_polls(world: World
         " Please try again later."
     )
     await ben.send('/comment P-1 "The islands are missing"')  # Members have room.
-    for number in range(10):
-        await world.get_actor("mal0").send(f'/signature add P-2 organisation "Club {number}"')
-    rejected = await world.get_actor("mal0").send("/signature add P-2 myself", expect="refusal")
-    assert rejected.text == "You have reached the daily limit of 10 signatures. Try again tomorrow."
 
 
 async def test_reminders_for_the_group_and_for_members_share_a_daily_limit(world: World) -> None:

@@ -113,7 +113,7 @@ async def test_comment_period_letter_and_nominations_resume_and_members_are_told
     await ana.send("/group settings public:yes address:tea")
     await world.advance(days=7)
     await ana.send('/call "Draft" asks:comments items:"Scope | Fees" closes:"in 7 days"')
-    await ana.send('/call "Letter" asks:signatures closes:"in 7 days"')
+    await ana.send('/call "Annex" asks:comments closes:"in 7 days"')
     await open_nominations(ana, role="facilitator")
     backup = create_backup(world)
     await advance_past_poll(world)
@@ -127,7 +127,7 @@ async def test_comment_period_letter_and_nominations_resume_and_members_are_told
         assert any(post.startswith(short_id) and loss in post for post in result.posts), "the card"
         assert (await fetch_page_as(ben, f"/tea/{short_id}")).count("A server failure erased") == 1, short_id
     await world.advance(days=2)
-    for line in ('/comment P-1.2 "Too high"', "/signature add P-2 myself", '/election nominate P-3 "I am Ben."'):
+    for line in ('/comment P-1.2 "Too high"', '/comment P-2 "Too long"', '/election nominate P-3 "I am Ben."'):
         await ben.send(line)
     await world.advance(days=3, hours=1)
     await ana.send("/vote P-101 yes")

@@ -14,7 +14,6 @@ EXEMPT = (
     "bot/settings.py",  # Each platform has its own settings.
     "storage/migrations/",
     "commands/community/groups/domain",  # Reserves URL paths such as /slack.
-    "commands/optional/letters/domain",  # Lists email providers such as web.de.
 )
 NAME_OR_PREFIX = re.compile(r"(slack|discord|console|web)(:\S*)?|webhook:\S*")
 

@@ -70,8 +70,6 @@ class VotingMethod(StrEnum):
     """A question that members answer in words, which are the reason on their ballot. It decides nothing."""
     COMMENTS = "comments"
     """A public comment period, open to non-members. There is no vote."""
-    SIGNATURES = "signatures"
-    """A sign-on letter that anyone can sign, personally or for an organisation."""
     NOMINATIONS = "nominations"
     """A call for nominations, which only an election can open."""
 
@@ -93,7 +91,7 @@ class VotingMethod(StrEnum):
 
 INPUT_ONLY_METHODS: Final = frozenset({VotingMethod.CONSENSUS, VotingMethod.DOTS})
 """Shorthands that a proposer can choose. Each is replaced by a real method, so no poll or charter stores one."""
-OPEN_CALL_METHODS: Final = frozenset({VotingMethod.COMMENTS, VotingMethod.SIGNATURES, VotingMethod.NOMINATIONS})
+OPEN_CALL_METHODS: Final = frozenset({VotingMethod.COMMENTS, VotingMethod.NOMINATIONS})
 """The methods of polls that are addressed to everyone, and so have no voter roll and no ballots."""
 
 
@@ -201,5 +199,4 @@ _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
     ),
     VotingMethod.COMMENTS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
     VotingMethod.NOMINATIONS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
-    VotingMethod.SIGNATURES: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
 }

@@ -84,11 +84,9 @@ def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageConten
     if account.is_email_account and not (web and web.can_send_email and web.read_email_address(context.tx, account)):
         return None  # No email would be sent, yet the warning would count as delivered.
     what_stays = Paragraph(Text("Your votes, polls and action items will remain, with a number replacing your name."))
-    signature_note = Paragraph(Text("Your signature will be removed from any sign-on letters."))
     blocks = (
         Paragraph(_format_warning(ERASURE_NOTICE_DAYS)),
         what_stays,
-        signature_note,
         ButtonRow((_KEEP_BUTTON,)),
     )
     return MessageContent(

@@ -1,14 +1,12 @@
 """The commands with which people take part: voting, signing a letter and nominating a candidate."""
 
 from collections.abc import Mapping
-from enum import StrEnum
 from typing import Annotated
 
 from bot.framework.commands import Command, FormSpec, Permission, SlashCommand
 from bot.framework.feature import JoinPrompt
 from bot.framework.params import (
     BoolParam,
-    ChoiceParam,
     Cleared,
     EntityParam,
     IntParam,
@@ -19,7 +17,7 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Text
-from commands.polls.commands.params import MAX_CHOICE_LENGTH, PollCommand, ReasonParam, TextDigestParam
+from commands.polls.commands.params import MAX_CHOICE_LENGTH, ReasonParam, TextDigestParam
 from storage.polls.polls import Poll
 
 JOIN_TO_VOTE_PROMPT = JoinPrompt(
@@ -79,61 +77,6 @@ class CastVote(Command):
 
 
 # Cards show buttons for the following commands. Their handlers are in `commands/optional`.
-
-
-class SigningCapacityChoice(StrEnum):
-    """On whose behalf someone signs, or that they withdraw their signature."""
-
-    ORGANIZATION = "organisation"
-    MYSELF = "myself"
-    WITHDRAW = "nobody"
-    """Withdraws the signature."""
-
-
-class SignLetter(PollCommand):
-    path = "signature add"
-    description = Text("Sign a letter as an individual or on behalf of your organisation")
-    title = Text("Sign")
-    permission = Permission.ANYONE
-    allows_api_tokens = True
-    example = Text('/signature add P-1 organisation "Harbour Co-op"')
-    form = FormSpec(Text("Sign"), ("capacity", "organisation"))
-
-    capacity: Annotated[
-        SigningCapacityChoice | None,
-        ChoiceParam(
-            description=Text("who you are signing for: “organisation” or “myself” (or “nobody” to withdraw)"),
-            label=Text("On behalf of"),
-            choices=SigningCapacityChoice,
-            labels=(
-                (SigningCapacityChoice.ORGANIZATION, Text("My organisation")),
-                (SigningCapacityChoice.MYSELF, Text("Myself")),
-            ),
-            aliases=(
-                (SigningCapacityChoice.ORGANIZATION, "organization, org, my organization"),
-                (
-                    SigningCapacityChoice.MYSELF,
-                    (
-                        "me, just me, for me, moi, personally, personal, personal capacity, my personal capacity,"
-                        " individual, individually"
-                    ),
-                ),
-                (SigningCapacityChoice.WITHDRAW, "none, take back, personne"),
-            ),
-        ),
-    ] = None
-    organisation: Annotated[
-        str,
-        TextParam(
-            description=Text("the name of the organisation"),
-            label=Text("Organisation name"),
-            hint=Text(
-                "The organisation’s name (or yours, if you sign as an individual) will be published immediately."
-            ),
-            max_length=100,
-        ),
-    ] = ""
-    hash: TextDigestParam = ""
 
 
 MAX_CANDIDATE_STATEMENT_LENGTH = 600

@@ -45,7 +45,6 @@ STATES = {
 }
 _METHOD_LABELS = METHOD_LABELS | {
     VotingMethod.COMMENTS: Text("Public comment"),
-    VotingMethod.SIGNATURES: Text("Sign-on letter"),
     VotingMethod.NOMINATIONS: Text("Nominations"),
 }
 _TONES = {

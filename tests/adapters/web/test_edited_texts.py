@@ -1,11 +1,11 @@
-"""A late email reply or confirmation never applies to a text that was edited in the meantime."""
+"""A late email reply never applies to a text that was edited in the meantime."""
 
 from __future__ import annotations
 
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.web.site import Site, get_email_link, get_email_text
+from tests.support.web.site import get_email_text
 
 
 async def test_reply_is_not_counted_after_question_is_edited(pooled_database_url: str) -> None:
@@ -20,16 +20,3 @@ async def test_reply_is_not_counted_after_question_is_edited(pooled_database_url
         await ana.send('/poll P-1 edit "Publier les données ?" confirmed:yes')
         await mailbox.send_reply(emails[KAJA], "oui")
         assert (await mailbox.wait_for_email())["Subject"] == "La question a changé"
-
-
-async def test_signature_confirmed_after_an_edit_is_not_added(site: Site) -> None:
-    ana, visitor = site.world.get_actor("ana"), site.make_client()
-    await create_web_group(site)
-    await ana.send('/call "Keep it open" asks:signatures')
-    form = await visitor.get("/harmattan/ask/signature.add?poll=P-1")
-    filled = {"f-capacity": "myself", "f-own_name": "Zoe Adler", "f-own_mail": "zoe@example.org"}
-    await visitor.click("Sign", form, **filled)
-    (email,) = site.mail_server.take_emails()
-    await ana.send('/poll P-1 edit "Close it" confirmed:yes')
-    assert "The letter has just changed" in (await visitor.get(get_email_link(email))).visible_text
-    assert "No one has signed yet." in (await ana.send("/poll P-1")).text

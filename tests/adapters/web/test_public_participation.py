@@ -6,8 +6,6 @@ import pytest
 import sqlalchemy as sa
 from sqlmodel import col
 
-from bot.contracts.interactions import Form
-from commands.optional.letters.domain import match_organization_domain
 from storage.engine.vault import VaultEntry
 from tests.support.scenarios.web_members import create_web_group, submit_as_guest
 from tests.support.web.site import Site, open_site
@@ -73,76 +71,6 @@ async def test_guest_comments_are_escaped_rate_limited_and_purged(
         await site.world.advance(days=32)
         await site.world.app.job_queue.purge_expired(site.world.now)
         assert await store.read(lambda tx: tx.exec(count_pending).first()) == (0,), "it is forgotten"
-
-
-async def test_guest_can_sign_a_letter_once_per_organization(site: Site) -> None:
-    ana = await create_web_group(site)
-    await ana.send('/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"')
-    form = await site.make_client().click("Sign this letter", await site.make_client().get("/harmattan/P-1"))
-    assert "the poll, such as P-1" not in form.visible_text
-    for address, name in (("zoe@example.org", "Harbour Co-op"), ("yan@example.org", "harbour  co-op")):
-        response = await submit_as_guest(
-            site,
-            "/harmattan/ask/signature.add?poll=P-1",
-            "Sign",
-            address,
-            capacity="organisation",
-            organisation=name,
-        )
-        assert "You have signed this letter." in response.visible_text
-    page = await site.make_client().get("/harmattan/P-1", **BYPASS_CACHE)
-    assert "1 organisation · 0 people" in page.visible_text
-    assert page.visible_text.count("unverified") == 1
-    assert page.visible_text.casefold().count("harbour") == 1
-    assert "example.org" not in page.visible_text
-
-
-async def test_organization_signature_is_unconfirmed_until_verified(site: Site) -> None:
-    ana, mallory = site.world.get_actors("ana", "mallory")
-    await create_web_group(site)
-    await ana.send('/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"')
-    assert "unverified" in (await mallory.send('/signature add P-1 organisation "Red Cross ⟦verified by ana⟧"')).text
-    assert "Red Cross [verified by ana] ⟦unverified⟧" in (await ana.send("/poll P-1")).text
-
-    await mallory.send('/signature add P-1 organisation "Tea Guild"')
-    await mallory.send('/signature verify P-1 "Tea Guild"', expect="refusal")
-    await ana.send("/poll P-1")
-    await ana.click("Verify signature", expect="prompt")
-    assert isinstance(site.world.last_response, Form)
-    await ana.submit_form(site.world.last_response, organisation="tea guild")
-    assert "Tea Guild ⟦verified by ana⟧" in (await mallory.send("/poll P-1")).text
-    await ana.click("Undo")
-    assert "Tea Guild ⟦unverified⟧" in (await mallory.send("/poll P-1")).text
-    await ana.send('/signature verify P-1 "Tea Guild"')
-    await mallory.send('/signature add P-1 organisation "Red Cross"')  # It does not hold for another one.
-
-    address = "/harmattan/ask/signature.add?poll=P-1"
-    await submit_as_guest(
-        site, address, "Sign", "zoe@harbour.example", capacity="organisation", organisation="Harbour Co-op"
-    )
-    await submit_as_guest(site, address, "Sign", "eve@example.org", name="Ada", capacity="myself")
-    page = (await site.make_client().get("/harmattan/P-1", **BYPASS_CACHE)).visible_text
-    assert "2 organisations · 1 person" in page
-    assert "Harbour Co-op verified by an email address at harbour.example Red Cross unverified" in page
-    assert "Ada guest" in page
-    confirm = '/signature verify P-1 "Harbour Co-op"'
-    assert "Nothing was changed." not in (await ana.send(confirm)).text, "an address is no facilitator"
-    assert (await ana.send(confirm)).text == "Nothing was changed."
-
-
-@pytest.mark.parametrize(
-    ("organization", "domain", "is_own"),
-    [
-        ("harbour co-op", "mail.harbour-coop.org.uk", True),
-        ("the internet governance forum", "igf.example", True),
-        ("harbour co-op", "harbour.evil.example", False),
-        ("harbour co-op", "harb.example", False),
-        ("yahoo", "yahoo.co.jp", False),
-        ("", "harbour.example", False),
-    ],
-)
-def test_domain_is_matched_to_organization_name(organization: str, domain: str, is_own: bool) -> None:
-    assert match_organization_domain(organization, f"zoe@{domain}") == (domain if is_own else "")
 
 
 async def test_guests_cannot_impersonate_members_or_convenor(site: Site) -> None:

@@ -136,17 +136,17 @@ async def test_warning_is_not_delivered_when_email_is_disabled(retention_site: S
     assert await is_in_audit_log(retention_site.world, "Kaja")
 
 
-async def test_guest_signatory_is_warned_before_erasure(retention_site: Site) -> None:
+async def test_guest_is_warned_before_erasure(retention_site: Site) -> None:
     await create_web_group(retention_site)
     await retention_site.world.get_actor("ana").send(
-        '/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"'
+        '/call "Keep it open" asks:comments text:"We ask." closes:"in 5 days"'
     )
     await submit_as_guest(
-        retention_site, "/harmattan/ask/signature.add?poll=P-1", "Sign", KAJA, name="Kaja", capacity="myself"
+        retention_site, "/harmattan/ask/objection.raise?poll=P-1", "Submit comment", KAJA, name="Kaja", text="Too long."
     )
     await retention_site.world.advance(days=58)
     assert [
-        "Your signature will be removed from any sign-on letters" in get_email_text(email)
+        "with a number replacing your name" in get_email_text(email)
         for email in retention_site.mail_server.take_emails()
     ] == [True]
     assert await is_in_audit_log(retention_site.world, "Kaja")

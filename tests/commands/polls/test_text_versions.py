@@ -9,7 +9,7 @@ from bot.errors import ErrorCode
 from commands.polls.domain.spelling import find_option_corrections, find_spelling_corrections
 from storage.polls import ballots
 from tests.support.harness import World
-from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
+from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
 from tests.support.scenarios.text_versions import KEEP, PUBLISH, count_current_votes
 
@@ -203,34 +203,3 @@ def test_spelling_changes_are_distinguished_from_changes_of_meaning(before: str,
 def test_option_cannot_be_corrected_into_another_option() -> None:
     assert find_option_corrections(("Genva", "Lima"), ("Geneva", "Lima")) == [("Genva", "Geneva")]
     assert find_option_corrections(("Ana", "Ann"), ("Ann", "Ana")) is None
-
-
-# Sign-on letters
-
-
-@pytest.mark.all_modules
-async def test_signature_counts_only_for_the_letter_that_was_read(world: World) -> None:
-    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
-    await publish_group(ana)
-    await ana.send('/call "Keep teh net open" asks:signatures')
-    await ben.send('/signature add P-1 organisation "The Harbour Co-operative of the Northern Islands"')
-    await ana.send('/poll P-1 edit "Keep the net open" spelling:yes')
-    assert "Signed by 1 organisation" in (await ana.send("/poll P-1")).text
-    assert (
-        "Your signature is still valid.\nThe spelling was corrected: “teh” changed to “the”."
-        in (await ben.send("/inbox")).text
-    )
-    zoe = world.get_actor("zoe")
-    await zoe.click("Sign", on="P-1", expect="prompt")
-    form = world.last_response
-    assert isinstance(form, Form)
-    await ana.send('/poll P-1 edit "Close the net" confirmed:yes')
-    assert (await zoe.submit_form(form, capacity="myself", expect="refusal")).text.startswith(
-        "The letter has just changed."
-    )
-    assert "No one has signed yet." in (await ana.send("/poll P-1")).text
-    assert "⟦-Keep teh⟧ ⟦+Close the⟧ net ⟦-open⟧" in (await ben.send("/inbox")).text
-    await ana.send('/poll P-1 edit "Close the harbour" confirmed:yes')
-    await ben.click("Sign again", expect="refusal")
-    await ben.send("/inbox")
-    assert "You have signed on behalf of The Harbour Co-operative" in (await ben.click("Sign again")).text

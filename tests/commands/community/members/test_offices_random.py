@@ -74,7 +74,6 @@ POWERFUL_NOUNS = {
     "action",
     "rotation",
     "account",
-    "signature",
     "undo",
 }
 """Most steps use a favourite command or one with these words. The remaining steps cycle through all commands."""

@@ -60,10 +60,9 @@ ana: /vote P-2 yes
 ben: /vote P-2 no
 cleo: /vote P-2 no "It is too high."
 dan: /vote P-2 no
-ana: /call "Keep tea free" asks:signatures text:"We ask for it." closes:"in 20 days"
-ben: /signature add P-3 organisation "Tea Growers"
+ana: /call "Keep tea free" asks:comments text:"We ask for it." closes:"in 20 days"
 """
-"""P-1 is decided, P-2 is open and P-3 is a letter. Ids of polls and memberships equal their numbers."""
+"""P-1 is decided, P-2 is open and P-3 is a comment period. Ids of polls and memberships equal their numbers."""
 
 
 async def play_lines(world: World, script: str) -> None:
@@ -156,10 +155,6 @@ TAMPERING = {
     f"UPDATE roll_entry SET stakeholder = 'business', exclusion = 'recused' WHERE {BENS_VOTE}": describe_change(
         "Entry of ben (#2) on the voter roll of P-2", "stakeholder", "exclusion"
     ),
-    "UPDATE signature SET organization = 'Coffee Growers'": describe_change(
-        "Signature of ben (#2) on P-3", "organization"
-    ),
-    "DELETE FROM signature": describe_deletion("Signature of ben (#2) on P-3"),
     # Results
     "UPDATE poll SET result = replace(result, '#1', '#2') WHERE id = 1": describe_change("Poll P-1", "result"),
     "UPDATE poll SET state = 'cancelled' WHERE id = 1": ["Poll P-1: state is cancelled, but the audit log has closed."],

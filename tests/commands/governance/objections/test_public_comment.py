@@ -1,4 +1,4 @@
-"""Public comment periods and sign-on letters, modelled on published cases."""
+"""Public comment periods, modelled on published cases."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import pytest
 
 from bot.blocks import Tone
 from bot.contracts.interactions import Form
-from bot.errors import ErrorCode
 from tests.support.chat.notation import render_notation
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
@@ -94,56 +93,10 @@ async def test_identical_comments_share_one_response_and_abuse_can_be_hidden(wor
 
 
 @pytest.mark.all_modules
-async def test_sign_on_letter_lists_each_organization_once(world: World) -> None:
-    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
-    await publish_group(ana)
-    await ana.send('/call "Keep the network open" asks:signatures text:"We ask for it." closes:"in 7 days"')
-    for number in range(1, 17):
-        command = f'/signature add P-1 organisation "Network {number}"'
-        await world.get_actor(f"head{number}").send(command)
-    await world.get_actor("deputy").send('/signature add P-1 organisation "network  16"')
-    await ben.send("/signature add P-1 myself")
-    assert "Signed by 16 organisations ⟦16 unverified⟧ and 1 person." in read_poll_card(world)
-    assert (
-        "Sign-on letters are open for signatures only, not for comments"
-        in (await ben.send('/comment P-1 "Good"', expect="refusal")).text
-    )
-    assert (
-        await ben.send('/signature remove P-1 "Network 16" "Spam"', expect="refusal")
-    ).error_code is ErrorCode.NOT_ALLOWED
-    await ana.send("/poll P-1")
-    await ana.click("Remove signature", expect="prompt")
-    assert isinstance(world.last_response, Form)
-    await ana.submit_form(world.last_response, name="network 16", reason="There is no such network.")
-    assert "Signed by 15 organisations ⟦15 unverified⟧ and 1 person." in read_poll_card(world)
-    assert "Signature removed" in (await ana.send("/audit show P-1")).text
-    listed = (await ana.send("/poll P-1")).text
-    assert listed.count("Network ") == 15
-    assert "ana removed a signature: There is no such network." in listed
-    assert "This is a sign-on letter, not a vote. Anyone can sign it." in (
-        await ben.send("/vote P-1 yes", expect="refusal")
-    ).text.replace("everybody", "Everybody")
-    await ana.send('/poll P-1 edit "Keep the network open for all" confirmed:yes')
-    assert "No one has signed yet." in read_poll_card(world)
-    assert "Do you want to sign the revised letter?" in (await ben.send_dm("/inbox")).text
-    await ben.click("Sign again")
-    assert "Signed by 1 person." in read_poll_card(world)
-
-
-@pytest.mark.all_modules
 async def test_public_call_cannot_close_early_but_offers_the_form_to_cancel(world: World) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
-    await ana.send('/call "Keep the network open" asks:signatures text:"We ask for it." closes:"in 7 days"')
+    await ana.send('/call "Keep the network open" asks:comments text:"We ask for it." closes:"in 7 days"')
     assert "it can be cancelled but not closed early" in (await ana.send("/poll P-1 close", expect="refusal")).text
     await ana.click("Cancel poll", expect="prompt")
     assert isinstance(world.last_response, Form)
-
-
-@pytest.mark.all_modules
-async def test_form_for_signing_has_the_members_organization(world: World) -> None:
-    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
-    await publish_group(ana)
-    await ana.send('/call "Keep the network open" asks:signatures')
-    await ben.send('/join affiliation:"Harbour Co-op"')
-    assert (await ben.open_form("/signature add P-1")).get_value("organisation") == "Harbour Co-op"

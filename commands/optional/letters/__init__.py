@@ -1,1 +1,0 @@
-"""Sign-on letters: signing, and verifying and removing signatures. A letter itself is a kind of poll."""
