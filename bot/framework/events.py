@@ -87,14 +87,12 @@ class MemberLeft(Event):
 
 @frozen(kw_only=True)
 class MembersRemoved(Event):
-    """The event that tells features to cancel or void what a coordinator chose to when removing members.
+    """The event that tells features that a coordinator has removed members.
 
-    If either flag is set, `MemberLeft` has already been emitted. Otherwise it follows when Undo expires.
+    If their posts are cancelled, `MemberLeft` has already been emitted. Otherwise it follows when Undo expires.
     """
 
     participant_numbers: tuple[ParticipantNumber, ...]
-    were_never_eligible: bool
-    """Whether they should never have been members. Their contributions to open polls then do not count."""
     should_cancel_posts: bool
     """Whether the polls, action items and reminders that they created are cancelled as well."""
 

@@ -28,7 +28,6 @@ _COMMENT_LABELS: Final[Mapping[str, Text]] = {
     ObjectionAudit.RESPONDED: Text("Response to a comment posted"),
     ObjectionAudit.RESOLVED: Text("Response to a comment accepted"),
     ObjectionAudit.MAINTAINED: Text("Comment maintained"),
-    ObjectionAudit.VOIDED: Text("Comment declared invalid"),
     ObjectionAudit.RESTORED: Text("Comment restored"),
     ObjectionAudit.WITHDRAWN: Text("Comment withdrawn"),
 }
@@ -40,7 +39,6 @@ RECORD_LABELS: Final[Mapping[str, Text]] = {
     PollAudit.REOPENED: Text("Record restored"),
     PollAudit.EXTENDED: Text("Deadline for disputes changed"),
     PollAudit.POSTPONED: Text("Deadline for disputes changed"),
-    PollAudit.REASSIGNED: Text("Record reassigned"),
     PollAudit.LAST_CALL: Text("Record extended for a last call"),
     PollAudit.CLOSED: Text("Time for disputes ended"),
     BallotAudit.CAST: Text("Response to a record given"),

@@ -71,20 +71,12 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
     PollAudit.REMINDER_SENT: OrdinaryAct(Text("Poll reminder requested")),
     PollAudit.VOTERS_ADMITTED: OrdinaryAct(Text("Poll opened to new members")),
     PollAudit.VOTERS_MERGED: OrdinaryAct(Text("Duplicate entries merged in a list of eligible voters")),
-    PollAudit.RECOUNTED: PrivilegedAct(
-        Text("Votes of removed members excluded"),
-        lambda n: Plural("{n} poll recounted", "{n} polls recounted", n=n),
-        visibility=AuditVisibility.PUBLIC,
-    ),
     PollAudit.RECUSAL_WITHDRAWN: OrdinaryAct(Text("Recusal withdrawn")),
     PollAudit.RECUSED: OrdinaryAct(Text("Member recused from a poll")),
     PollAudit.STAKEHOLDER_CHANGED: OrdinaryAct(Text("Voter’s stakeholder group changed during a poll")),
     PollAudit.VOTER_DEPARTED: OrdinaryAct(Text("Member left during a poll")),
     PollAudit.VOTER_RETURNED: OrdinaryAct(Text("Member returned during a poll")),
     PollAudit.ALTERNATE_REVOKED: OrdinaryAct(Text("Member took back their voting rights from their alternate")),
-    PollAudit.REASSIGNED: PrivilegedAct(
-        Text("Poll reassigned"), lambda n: Plural("{n} poll reassigned", "{n} polls reassigned", n=n)
-    ),
     PollAudit.CANCELLED: PrivilegedAct(
         Text("Poll cancelled"),
         lambda n: Plural("{n} poll cancelled", "{n} polls cancelled", n=n),

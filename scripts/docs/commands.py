@@ -47,10 +47,7 @@ AUDIENCE_OVERRIDES = {
     **dict.fromkeys(("poll open", "call", "meeting schedule"), "facilitators; members, if the rules allow"),
     "poll vote": "eligible voters",
     "member leave": "members and observers",
-    **{
-        f"poll {verb}": _PROPOSER
-        for verb in ("edit", "series", "extend", "close", "cancel", "reopen", "remind", "reassign")
-    },
+    **{f"poll {verb}": _PROPOSER for verb in ("edit", "series", "extend", "close", "cancel", "reopen", "remind")},
     "poll add": f"{_PROPOSER}; voters, if the proposer allows",
     **dict.fromkeys(("poll remove", "poll reschedule", "poll start", "poll choose"), _PROPOSER),
     "poll recuse": "eligible voters",

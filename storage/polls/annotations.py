@@ -10,7 +10,6 @@ from storage.disclosures import Disclosure
 from storage.members.memberships import make_participant_name_expression
 from storage.objections.objections import Objection, ObjectionKind, is_about_poll_condition
 from storage.polls.alternates import DEPARTED_VOTER_COUNT_QUERY, RECUSAL_COUNT_QUERY
-from storage.polls.interests import PollReassignment
 from storage.polls.poll_changes import PollChange
 from storage.polls.poll_series import PollRecurrence
 from storage.polls.polls import Poll
@@ -27,7 +26,6 @@ class PollAnnotations(NamedTuple):
     has_comments: bool
     """Whether it or an item has comments, including hidden and withdrawn ones."""
     has_disclosures: bool
-    has_reassignments: bool
     is_recurring: bool
 
 
@@ -39,7 +37,6 @@ _ANNOTATIONS = sa.select(
     sa.exists().where(col(PollChange.poll_id) == _POLL_ID),
     sa.exists().where(is_about_poll_condition(_POLL_ID), col(Objection.kind) != ObjectionKind.OBJECTION),
     sa.exists().where(col(Disclosure.poll_id) == _POLL_ID),
-    sa.exists().where(col(PollReassignment.poll_id) == _POLL_ID),
     sa.exists().where(col(PollRecurrence.poll_id) == _POLL_ID),
 ).where(col(Poll.id) == _POLL_ID)
 

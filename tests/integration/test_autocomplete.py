@@ -73,7 +73,7 @@ async def test_only_applicable_polls_are_suggested(world: World) -> None:
     assert await get_suggestions(ana, "poll extend") == "P-3", "a deadline can be changed again"
 
     # The typed id is preselected in the menu, regardless of case.
-    form = await ana.open_form("/poll reassign p-3")
+    form = await ana.open_form("/poll extend p-3")
     (poll,) = [field for field in form.fields if field.name == "poll"]
     assert (poll.value, poll.field_type) == ("P-3", FieldType.SELECT)
 

@@ -29,14 +29,3 @@ async def test_both_sides_hear_what_becomes_of_an_alternate(world: World) -> Non
     assert "Your request for an alternate has been accepted." in await read_messages(world, "ben")
     await ben.send("/member alternate @cleo change:end")
     assert "You are no longer needed as an alternate." in await read_messages(world, "cleo")
-
-
-async def test_former_manager_hears_that_a_poll_was_reassigned(world: World) -> None:
-    ana, ben, *_ = await create_group(world)
-    await ana.send("/member role @ben facilitator")
-    await ana.send("/member role @cleo facilitator")
-    await ana.send('/poll "Adopt it?" closes:"in 20 days"')
-    await ana.send("/poll reassign P-1 @ben")
-    await ana.send("/poll reassign P-1 @cleo")
-    assert "Reassigned to you" not in (await ben.send("/inbox")).text
-    assert "By ana" in await read_messages(world, "ben")

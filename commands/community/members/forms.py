@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from bot.contracts.interactions import Form, FormField, PlatformUserGroup, Suggestion
+from bot.contracts.interactions import Form, FormField, PlatformUserGroup
 from bot.framework.params import PersonRef
 from bot.i18n import Text
 from bot.parse.member_lists import PastedMemberList
@@ -90,24 +90,9 @@ def customize_role_form(ctx: Context, known: Mapping[str, Any], form: Form) -> F
 
 
 def customize_removal_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
-    """Name the member in the form and require a reason. Voiding their votes is offered only where it is allowed."""
+    """Name the member in the form, and require a reason."""
     form = form.map_fields(lambda field: replace(field, required=field.required or field.name == "reason"))
     person = known.get("who")
     if not isinstance(person, PersonRef):
         return form
-    member = selectors.get_member(ctx, person)
-    checkboxes = [Suggestion("cancel", Text("Cancel {name}’s submissions", name=member.name))]
-    can_void = permissions.is_recent_self_join(member, ctx.now)
-    if can_void:
-        checkboxes.append(
-            Suggestion("ineligible", Text("{name} was never eligible to join this group", name=member.name))
-        )
-
-    def offer_checkboxes(field: FormField) -> FormField:
-        if field.name != "+cancel+ineligible":
-            return field
-        name = "+" + "+".join(checkbox.value for checkbox in checkboxes)
-        return replace(field, name=name, choices=tuple(checkboxes), hint=field.hint if can_void else None)
-
-    adapted = form.map_fields(offer_checkboxes)
-    return replace(adapted, title=Text("Remove {name}", name=member.name))
+    return replace(form, title=Text("Remove {name}", name=selectors.get_member(ctx, person).name))

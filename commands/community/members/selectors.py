@@ -151,22 +151,10 @@ def resolve_members_to_remove(ctx: Context, command: RemoveMembers) -> list[Memb
             )
         return current
     persons = command.who if isinstance(command.who, tuple) else (command.who,)
-    members_by_id = {
-        member.id: member
-        for member in (_get_removable_member(ctx, person, include_removed=command.ineligible) for person in persons)
-    }
+    members_by_id = {member.id: member for member in (get_member(ctx, person) for person in persons)}
     if ctx.membership.id in members_by_id:
         raise invalid_argument_error("who", Text("You cannot remove yourself. Leave the group instead."))
     return [*members_by_id.values()]
-
-
-def _get_removable_member(ctx: Context, person: PersonRef, *, include_removed: bool) -> Member:
-    """Return a person's membership. One that was already removed can be included, so that its votes can be voided."""
-    if include_removed and person.membership_id is None and person.person_id is not None:
-        member = memberships.find_latest_for_person(ctx.tx, ctx.group.id, person.person_id)
-        if member is not None and member.is_removed:
-            return member
-    return get_member(ctx, person)
 
 
 def get_email_address(tx: UnitOfWork, web: WebServices | None, member: Member) -> str:

@@ -12,7 +12,6 @@ from commands.governance.objections.services import anonymous, raising, respondi
 from commands.governance.objections.views import confirmations
 from commands.polls.domain.events import PollReworded, VoteChanged
 from storage.account import delivery_log
-from storage.engine import outbox
 from storage.objections import objections
 from storage.objections.objections import ObjectionKind, ObjectionStatus
 
@@ -58,19 +57,6 @@ def notify_objectors_of_edit(ctx: Context, event: PollReworded) -> None:
     for objection in objections.list_for_poll(ctx.tx, event.poll.id):
         if objection.state in (*UNRESOLVED_STATUSES, ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN):
             responding.notify_author(ctx, objection)
-
-
-def void_ineligible_members_objections(ctx: Context, event: MembersRemoved) -> None:
-    """Withdraw the objections and support of removed members who were never entitled to join."""
-    if not event.were_never_eligible:
-        return
-    for participant in event.participant_numbers:
-        for objection in objections.list_unresolved_for_participant(ctx.tx, ctx.group.id, participant):
-            if objection.author_number == participant:
-                settling.void_objection(ctx, objection)
-            else:
-                objections.set_support(ctx.tx, objection, participant, is_withdrawn=True)
-                outbox.refresh_cards(ctx.tx, "poll card", objection.poll.key)
 
 
 def notify_facilitators_after_departure(ctx: Context, event: MemberLeft | MembersRemoved) -> None:

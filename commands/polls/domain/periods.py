@@ -19,8 +19,6 @@ MIN_POLL_DURATION_FOR_REMINDER = timedelta(days=1)
 """A poll has a reminder only if it is open for longer than this."""
 MIN_TIME_OPEN_AFTER_LOST_VOTES: Final = timedelta(days=3)
 """The working time that voters get to check or repeat their votes."""
-MIN_TIME_OPEN_AFTER_VOTER_REMOVAL = timedelta(days=1)
-"""The minimum time that a poll stays open after voters were removed from it."""
 
 
 def is_past_half_of_voting_period(poll: Poll, now: datetime) -> bool:

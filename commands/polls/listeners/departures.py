@@ -3,8 +3,7 @@
 When a member leaves (`MemberDeactivated`), open polls stop waiting for their vote. A vote that they already cast still
 counts, because a channel's moderator could otherwise remove votes.
 
-A removal by a coordinator (`MembersRemoved`) does not shrink a voter roll, unless the coordinator says that the member
-was never eligible.
+A removal by a coordinator (`MembersRemoved`) does not shrink a voter roll.
 """
 
 from __future__ import annotations
@@ -12,30 +11,22 @@ from __future__ import annotations
 from fractions import Fraction
 from typing import Final
 
-from bot.blocks import Block
 from bot.domain.polls.poll_rules import PollRules, RollSize, remove_voter_from_sizes, sum_roll_sizes
 from bot.framework.events import MemberDeactivated, MembersRemoved
-from bot.framework.feature import RelatedDetails
-from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.selectors.finding import list_open_votable_polls
-from commands.polls.selectors.outcome import get_outcome
 from commands.polls.services import notices
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.cancelling import end_as_canceled
-from commands.polls.services.editing.lost_votes import remove_voters
-from commands.polls.views.closing import render_result_with_removed_voters
 from storage.audit_kinds import PollAudit
 from storage.members import memberships
-from storage.polls import alternates, participation, poll_series, polls, voter_rolls, voters
+from storage.polls import alternates, participation, poll_series, polls, voter_rolls
 from storage.polls.polls import Poll
 from storage.polls.states import ExclusionReason, PollChangeKind
 from storage.session import UnitOfWork
 
 MIN_QUORUM_SHARE_AFTER_DEPARTURES: Final = Fraction(2, 3)
 """The share of its original quorum that a poll needs however many voters leave."""
-_MAX_REPORTED_POLLS = 5
-"""The number of closed polls that are reported to the coordinator."""
 
 
 def exclude_departed_voter(ctx: Context, event: MemberDeactivated) -> None:
@@ -85,39 +76,14 @@ def _count_needed(rules: PollRules, voters: int, away: int) -> int:
     return max(min(voters, rules.decision_quorum), rules.count_result_quorum(RollSize("", voters, voters - away)))
 
 
-def handle_removed_members(ctx: Context, event: MembersRemoved) -> None:
-    """Cancel removed members' polls and void their open votes, as far as the coordinator asked for it.
-
-    Polls whose result another feature carries out are never cancelled, and a roll with a record date is frozen.
-    """
-    if event.should_cancel_posts:
-        for recurrence in poll_series.list_interrupted_recurrences(ctx.tx, ctx.group.id):
-            if ctx.tx.get_one(Poll, recurrence.poll_id).proposer_number in event.participant_numbers:
-                recurrence.is_interrupted = False  # Otherwise the end of the holiday would continue the series.
-        for participant in event.participant_numbers:
-            for poll in polls.list_unfinished_by_proposer(ctx.tx, ctx.group.id, participant):
-                # A poll with a purpose continues.
-                if not poll.purpose:
-                    end_as_canceled(ctx, poll, PollChangeKind.CANCELLED)
-    if event.were_never_eligible:
-        for poll in list_open_votable_polls(ctx.tx, ctx.group.id):
-            if not poll.has_record_date:
-                remove_voters(ctx, poll, event.participant_numbers)
-
-
-def render_decisions_with_removed_voters(ctx: Context, participants: tuple[ParticipantNumber, ...]) -> RelatedDetails:
-    """Render the latest polls that passed with votes of the removed participants.
-
-    Those outcomes stand, so the coordinator is offered to ask each question again.
-    """
-    polls_by_id = {
-        poll.id: poll
-        for participant in participants
-        for poll in voters.list_closed_voted_in_by_participant(ctx.tx, ctx.group.id, participant, _MAX_REPORTED_POLLS)
-    }
-    blocks: list[Block] = []
-    for poll in sorted(polls_by_id.values(), key=lambda poll: -poll.number)[:_MAX_REPORTED_POLLS]:
-        outcome = get_outcome(ctx.tx, poll)
-        if outcome.is_adopted:
-            blocks += render_result_with_removed_voters(poll, outcome)
-    return RelatedDetails(tuple(blocks))
+def cancel_removed_members_polls(ctx: Context, event: MembersRemoved) -> None:
+    """Cancel removed members' polls if the coordinator asked, except those whose result a feature carries out."""
+    if not event.should_cancel_posts:
+        return
+    for recurrence in poll_series.list_interrupted_recurrences(ctx.tx, ctx.group.id):
+        if ctx.tx.get_one(Poll, recurrence.poll_id).proposer_number in event.participant_numbers:
+            recurrence.is_interrupted = False  # Otherwise the end of the holiday would continue the series.
+    for participant in event.participant_numbers:
+        for poll in polls.list_unfinished_by_proposer(ctx.tx, ctx.group.id, participant):
+            if not poll.purpose:
+                end_as_canceled(ctx, poll, PollChangeKind.CANCELLED)

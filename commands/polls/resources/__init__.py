@@ -16,7 +16,7 @@ from commands.polls.commands.editing import (
     ReschedulePoll,
     StartPoll,
 )
-from commands.polls.commands.managing import BreakTie, ReassignPoll, RecuseFromPoll, RemindVoters
+from commands.polls.commands.managing import BreakTie, RecuseFromPoll, RemindVoters
 from commands.polls.commands.opening import AskQuestion, OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.commands.recording import RecordDecision
 from commands.polls.commands.viewing import ListPolls, ShowPoll
@@ -47,7 +47,6 @@ RESOURCES = (
     Mutation("polls/{poll}/cancel", CancelPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/choose", ChoosePollTime, returns="polls/{poll}"),
     Mutation("polls/{poll}/edit", EditPoll, returns="polls/{poll}"),
-    Mutation("polls/{poll}/reassign", ReassignPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/recuse", RecuseFromPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/remind", RemindVoters, returns="polls/{poll}"),
     Mutation("polls/{poll}/reopen", ReopenPoll, returns="polls/{poll}"),

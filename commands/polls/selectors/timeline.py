@@ -15,7 +15,7 @@ from commands.polls.selectors.voter_lists import can_see_votes, list_reasons
 from commands.polls.views.edit_notices import format_restore_notice
 from commands.polls.views.heard import format_last_call
 from storage.objections.objections import Objection
-from storage.polls import interests, poll_changes
+from storage.polls import poll_changes
 from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind
@@ -73,7 +73,7 @@ def _list_versions(ctx: Context, poll: Poll) -> list[TimelineEntry]:
         change = version.change
         # A scheduled poll can be edited before it opens.
         time = change.created_at if change else min(time, poll.began_at)
-        name = format_name_or_placeholder(change.actor_name if change else _get_first_proposer_name(ctx, poll))
+        name = format_name_or_placeholder(change.actor_name if change else poll.proposer.name)
         text = Text("{name} published version {n}", name=name, n=version.number)
         if change is None and poll.shared_at:
             text = Text("{name} shared this draft", name=name)
@@ -81,8 +81,3 @@ def _list_versions(ctx: Context, poll: Poll) -> list[TimelineEntry]:
     if poll.shared_at and poll.has_opened:
         entries.append(TimelineEntry(poll.opens_at, PollEvent("voting-started", Text("Voting started"))))
     return entries
-
-
-def _get_first_proposer_name(ctx: Context, poll: Poll) -> str:
-    reassignments = interests.list_reassignments(ctx.tx, poll.id)
-    return reassignments[0].from_participant.name if reassignments else poll.proposer.name

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Paragraph, StatusLine
+from bot.blocks import Button, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
@@ -22,11 +22,9 @@ from commands.polls.domain.changes import (
     TimeChosen,
 )
 from commands.polls.domain.details import PollDetails
-from commands.polls.domain.outcome import PollOutcome
 from commands.polls.views import draws, labels, lists
 from commands.polls.views.confirmations import format_saved_reason
 from storage.polls.polls import Poll
-from storage.polls.states import VoteVisibility
 
 
 def render_outcome(closed: PollDetails | CountPending | DrawAnnounced) -> Reply:
@@ -137,19 +135,3 @@ def render_restart_offer(poll: Poll) -> Reply:
 def make_stop_series_button(group_id: int, poll_key: str) -> Button:
     """Build the button that cancels the scheduled round, and so ends the series."""
     return button_for(Text("Stop repeating"), partial(CancelPoll, poll=unparsed(poll_key)), group_id, confirmed=True)
-
-
-def render_result_with_removed_voters(poll: Poll, outcome: PollOutcome) -> tuple[Block, ...]:
-    """Point out a result in which removed members had a part, and offer to ask the question again."""
-    text = Text(
-        "The result of {poll} included votes from the removed members: {outcome}",
-        poll=poll.short_id,
-        outcome=outcome.label_with_explanation,
-    )
-    if poll.visibility == VoteVisibility.SECRET:
-        text = Text(
-            "The removed members could vote in the secret ballot {poll}: {outcome}",
-            poll=poll.short_id,
-            outcome=outcome.label_with_explanation,
-        )
-    return (Paragraph(text), ButtonRow((labels.make_repeat_poll_button(poll),)))

@@ -1,4 +1,4 @@
-"""Views of conflicts of interest: recusals, statements of interest, alternates and reassignments."""
+"""Views of conflicts of interest: recusals, statements of interest and alternates."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def format_recusal_or_alternate_status(caller_vote: CallerVote) -> LazyText | No
 
 
 def render_recusal_and_interest_summary(details: PollDetails) -> Iterable[Block]:
-    """Render a public paragraph on recusals, departures, declared interests and reassignments."""
+    """Render a public paragraph on recusals, departures and declared interests."""
     sentences: list[LazyText] = []
     if n := details.recusal_count:
         sentences.append(Plural("{n} member has recused themselves.", "{n} members have recused themselves.", n=n))
@@ -45,8 +45,6 @@ def render_recusal_and_interest_summary(details: PollDetails) -> Iterable[Block]
         sentences.append(Plural("{n} member left during the vote.", "{n} members left during the vote.", n=n))
     if n := details.declared_interest_count:
         sentences.append(Plural("{n} person declared an interest.", "{n} people declared an interest.", n=n))
-    for giver, taker in details.reassigned_from_to_names:
-        sentences.append(Text("{actor} reassigned this poll to {assignee}.", actor=giver, assignee=taker))
     if sentences:
         yield Paragraph(join_sentences(*sentences))
 

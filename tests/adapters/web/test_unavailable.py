@@ -56,11 +56,3 @@ async def test_turn_is_offered_only_to_those_who_can_take_it(site: Site, ana: We
     assignment = await ana.click("Assign turn", page)
     assert list_people(assignment) == ["ben", "cleo", "nobody"]
     assert list_people(assignment, "replaces") == ["ana"]
-
-
-async def test_poll_is_offered_only_to_neutral_facilitators(site: Site, ana: WebClient) -> None:
-    path = "/harmattan/ask/poll.reassign?poll=P-1"
-    assert "No member is eligible" in (await ana.get(path)).visible_text
-    for name in ("ben", "cleo"):
-        await site.world.get_actor("ana").send(f"/member role @{name} facilitator")
-    assert list_people(await ana.get(path)) == ["cleo"]

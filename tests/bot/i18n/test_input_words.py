@@ -17,7 +17,7 @@ from tests.support.chat.input_words import list_known_words
 from tests.support.chat.parsing import PARSER, parse_line
 
 KNOWN_WORDS = list_known_words()
-TO_OR_UNTIL = ({"action assign", "action edit"}, {"poll reassign", "poll extend"})
+TO_OR_UNTIL = ({"action assign", "action edit"},)
 OTHER_LANGUAGES = input_words.list_all_input_languages()[1:]
 
 

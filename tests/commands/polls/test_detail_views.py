@@ -10,7 +10,7 @@ from tests.support.harness import Actor, World
 from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.twelve_members import DRAFT, click_vote_buttons
 
-MANAGE_OPTIONS = "Edit question; Change deadline; Close now; Remind voters; Reassign poll; Cancel poll"
+MANAGE_OPTIONS = "Edit question; Change deadline; Close now; Remind voters; Cancel poll"
 
 
 async def test_open_poll_details_match_approved_view(

@@ -97,8 +97,6 @@ async def test_comment_on_a_draft_is_announced_and_cannot_become_an_objection(wo
     assert "1 comment. Proposed by" in str(await ben.send('/comment P-1 "Add visas"'))
     assert "This is a draft" in (await ana.send("/comment escalate O-1", expect="refusal")).text
     assert "ben commented: Add visas" in (await world.advance(days=1)).list_dms("ana")[0]
-    await ana.send("/member role @ben facilitator")
-    await ana.send("/poll reassign P-1 @ben")
     assert "ana shared this draft" in (await ben.send("/poll P-1")).text
 
 

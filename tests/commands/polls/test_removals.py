@@ -1,21 +1,13 @@
-"""Removal ends a member's say. Removing an illegitimate member also voids their votes in open polls."""
+"""Removal ends a member's say. The votes that they have cast still count."""
 
 from __future__ import annotations
 
-from datetime import timedelta
-
-import pytest
-
-from bot.domain import audit_chain
 from bot.errors import ErrorCode
 from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import activate_group
-from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
 from tests.support.snapshot import cached_setup
-
-OPEN_FOR_HOURS = 'closes:"in 4 hours"'
 
 
 @cached_setup
@@ -59,53 +51,17 @@ async def test_readmitted_member_can_change_their_vote(world: World) -> None:
     assert "Your vote has been changed to No." in (await ben.send("/vote P-1 no")).text
 
 
-async def test_votes_of_illegitimate_members_are_removed_from_open_polls(world: World) -> None:
+async def test_spoilt_poll_is_cancelled_and_repeated_without_the_removed_members(world: World) -> None:
     ana, ben, _, hal, ivo = await add_two_newcomers(world)
-    await ana.send(f'/poll open "Adopt?" {OPEN_FOR_HOURS}')
-    await ana.send('/poll open "In secret?" votes:secret closes:"in 3 days"')
-    closes = world.now + timedelta(days=1)
-    for actor, choice in ((ana, "yes"), (ben, "yes"), (hal, "no"), (ivo, "no")):
-        for poll in ("P-1", "P-2"):
-            await actor.send(f"/vote {poll} {choice}")
-    await hal.send('/object P-2 "I am many."')
-    removed = await ana.send('/member remove @hal, @ivo "Two accounts of one person." ineligible:yes confirmed:yes')
-    assert removed.text == "Removed: hal and ivo. “Two accounts of one person.”"
-    assert removed.get_post() == (
-        "ana has removed hal and ivo from this group because they were not eligible to join. Their votes"
-        " in open polls will not be counted."
-    )
-    assert read_turnout(removed.posts[0]) == (2, 4)
-    recounted = {fact.get("closes") for fact in await list_audit_facts(world, "poll.recounted")}
-    assert recounted == {audit_chain.format_timestamp(closes), None}, "a short one gets more time"
-    assert "Yes: 2. No: 0" in (await world.advance(days=1)).get_poll_outcome()
-    assert "Yes: 2. No: 0" in (await world.advance(days=2)).get_poll_outcome()
-
-
-async def test_audit_log_does_not_reveal_whether_a_secret_vote_was_removed(world: World) -> None:
-    ana, _, _, hal, _ = await add_two_newcomers(world)
-    await ana.send('/poll open "Adopt?" votes:secret')
-    await hal.send("/vote P-1 no")
-    before = await list_audit_kinds(world)
-    await ana.send('/member remove @hal, @ivo "Spam." ineligible:yes confirmed:yes')
-    assert (await list_audit_kinds(world))[len(before) :] == [
-        "member.removed",
-        "member.removed",
-        "poll.recounted",
-    ]
-
-
-async def test_closed_polls_keep_their_result_and_are_reported_to_the_coordinator(world: World) -> None:
-    ana, ben, _, hal, ivo = await add_two_newcomers(world)
-    await hal.send(f'/poll open "Gold?" {OPEN_FOR_HOURS}')
-    for actor in (ana, ben, hal, ivo):
-        await actor.send("/vote P-1 yes")
-    await world.advance(hours=5)
-    await ana.send('/member remove @hal "Spam."')
-    removed = await ana.send('/member remove @hal, @ivo "Spam." ineligible:yes confirmed:yes')
-    assert "The result of P-1 included votes from the removed members: Passed. Yes: 4. No: 0." in removed.text, (
-        "also of who was removed before"
-    )
-    assert "Gold?" in (await ana.click("Repeat poll", expect="prompt")).text
+    await ben.send('/poll open "Adopt?"')
+    for actor in (hal, ivo):
+        await actor.send("/vote P-1 no")
+    await ana.send('/member remove @hal, @ivo "Two accounts of one person." confirmed:yes')
+    await ana.send('/poll cancel P-1 "One person voted twice." confirmed:yes')
+    form = await ana.open_form("/poll open like:P-1")
+    repeated = await ana.submit_form(form)
+    assert read_turnout(repeated.get_post()) == (0, 4)
+    assert (await hal.send("/vote P-2 no", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
 
 
 async def test_removal_can_cancel_what_the_member_posted(world: World) -> None:
@@ -117,37 +73,3 @@ async def test_removal_can_cancel_what_the_member_posted(world: World) -> None:
     assert "Cancelled." in (await ana.send("/poll P-1")).text
     assert "Buy gold" not in (await ana.send("/action list")).text
     assert not any("Gold!" in post for post in (await world.advance(days=2)).posts)
-
-
-@pytest.mark.parametrize("name", ["ben", "eve"])
-async def test_votes_of_established_or_added_members_cannot_be_removed(world: World, name: str) -> None:
-    """Ben has been a member for 30 days, and Eve was added by a coordinator."""
-    ana, *_ = await add_two_newcomers(world)
-    await world.advance(days=30)
-    await ana.send("/member add @eve government")
-    rejected = await ana.send(f'/member remove @{name} "Annoying." ineligible:yes', expect="refusal")
-    assert rejected.error_code is ErrorCode.MALFORMED
-    assert f"{name}’s votes cannot be discarded." in rejected.text
-    await ana.send(f"/member show @{name}")  # Still a member.
-
-
-async def test_removal_form_offers_vote_removal_only_for_newcomers(world: World) -> None:
-    ana, *_ = await add_two_newcomers(world)
-    await ana.send("/member add @eve government")
-    for name, offered in (("hal", ["cancel", "ineligible"]), ("eve", ["cancel"])):
-        form = await ana.open_form(f"/member remove @{name}")
-        assert [choice.value for choice in form.fields[-1].choices] == offered
-
-
-async def test_report_of_closed_polls_does_not_show_who_voted_secretly(world: World) -> None:
-    ana, ben, cleo, hal, _ = await add_two_newcomers(world)
-    others = world.get_actors("jo", "kim")
-    for actor in others:
-        await ana.send(f"/member add @{actor.name} government")
-    await ana.send('/poll open "Gold?" votes:secret closes:"in 2 days"')
-    for actor in (ana, ben, cleo, hal, *others):
-        await actor.send("/vote P-1 yes")
-    await world.advance(days=2, hours=1)
-    for name in ("hal", "ivo"):
-        removed = await ana.send(f'/member remove @{name} "Spam." ineligible:yes confirmed:yes')
-        assert "could vote in the secret ballot P-1" in removed.text

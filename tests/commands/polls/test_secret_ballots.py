@@ -14,7 +14,7 @@ from storage.session import UnitOfWork
 from tests.support.database.database_dump import Cell, dump_database, list_columns_containing
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
-from tests.support.scenarios.offices import cast_ballots, read_refusal
+from tests.support.scenarios.offices import cast_ballots
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
 from tests.support.snapshot import cached_setup
 
@@ -225,16 +225,14 @@ async def test_lost_secret_asks_everyone_to_vote_again(world: World) -> None:
     assert "Where? No result (after a repeat vote)." in message
 
 
-async def test_voters_get_a_day_to_retract_after_others_are_removed(world: World) -> None:
+async def test_secret_votes_of_removed_members_still_count(world: World) -> None:
     """Otherwise a coordinator could infer a vote from the result by removing all other voters."""
     ana, ben, chi, dan = world.get_actors("ana", "ben", "chi", "dan")
     await ana.send('/group create "Steering" stakeholders:none')
     for newcomer in (ben, chi, dan):
         await newcomer.send("/join")
     await ana.send('/poll "Dismiss the editor?" votes:secret closes:"in 1 hour"')
-    await cast_ballots("P-1", "no", ana, ben, chi, dan)
-    removed = await ana.send('/member remove @chi @dan "Strangers" ineligible:yes confirmed:yes')
-    assert any("chi" in post and "dan" in post for post in removed.posts)
-    await read_refusal(ana, "/poll close P-1")
-    await world.advance(hours=23)
-    await ben.send("/vote P-1 none")
+    await cast_ballots("P-1", "no", ana, ben, chi)
+    await cast_ballots("P-1", "yes", dan)
+    await ana.send('/member remove @chi @dan "Strangers" confirmed:yes')
+    assert "Yes: 1. No: 3." in (await world.advance(hours=1)).get_poll_outcome()

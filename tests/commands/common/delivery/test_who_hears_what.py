@@ -244,16 +244,6 @@ async def test_a_nomination_is_not_repeated_when_its_author_is_erased(tea: ChatA
     assert tea.list_times("ben", "nominated you") == ["Tue 1 10:02"]
 
 
-async def test_a_poll_that_is_reassigned_back_is_announced_again(tea: ChatAndEmailWorld) -> None:
-    for name in ("ben", "cleo"):
-        await tea.send("ana", f"/member role @{name} facilitator")
-    await tea.send("ana", '/poll "Tea?"')
-    for hour, name in enumerate(("ben", "cleo", "ben"), 11):
-        await tea.send("ana", f"/poll reassign P-1 @{name}")
-        await advance_to(tea, 1, hour)
-    assert tea.list_times("ben", "Reassigned to you") == ["Tue 1 10:02", "Tue 1 12:02"]
-
-
 async def invite_eve(tea: ChatAndEmailWorld) -> None:
     """Add a member without a chat."""
     await tea.publish_page("ana", "tea")

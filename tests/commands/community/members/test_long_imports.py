@@ -178,12 +178,12 @@ async def test_caller_who_is_in_the_removed_user_group_leaves_last(world: World)
 
 
 @pytest.mark.parametrize("is_interrupted", [False, True])
-async def test_votes_voided_in_batches_are_announced_once(world: World, is_interrupted: bool) -> None:
+async def test_removals_in_batches_are_announced_once(world: World, is_interrupted: bool) -> None:
     ana, *_ = await create_group(world)
     raiders = [f"raider{number}" for number in range(3 * BATCH_SIZE)]
     for raider in world.get_actors(*raiders):
         await raider.send("/join government")
-    line = f'/member remove "{"|".join(f"@{name}" for name in raiders)}" "A raid." ineligible:yes confirmed:yes'
+    line = f'/member remove "{"|".join(f"@{name}" for name in raiders)}" "A raid." confirmed:yes'
     if is_interrupted:
         (await start_import(world, line)).cancel()
         posts = (await world.restart()).posts

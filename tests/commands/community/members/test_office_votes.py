@@ -203,7 +203,7 @@ async def test_removals_do_not_change_an_open_recall(world: World, steering_grou
     await yul.send("/join")
     await yul.send("/member recall @ana by:@ben")
     await zoe.send("/vote P-2 yes")
-    for line in ('@chi "Critic"', '@zoe "Stranger" ineligible:yes', '@yul "Proposer" cancel:yes'):
+    for line in ('@chi "Critic"', '@zoe "Stranger"', '@yul "Proposer" cancel:yes'):
         await ana.send(f"/member remove {line}")
     await chi.send("/vote P-2 yes")
     assert "Turnout: 2 of 8" in await read_reply(ana, "/poll show P-2")

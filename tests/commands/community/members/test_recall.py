@@ -180,7 +180,7 @@ async def test_only_channel_of_an_elected_coordinator_cannot_be_removed(world: W
 TAKEOVER_ATTEMPTS = (
     '/member remove @{other} "Coup"',
     '/member remove @{other} @{anybody} "Coup"',
-    '/member remove @{other} "Coup" ineligible:yes cancel:yes',
+    '/member remove @{other} "Coup" cancel:yes',
     '/member remove @{role} "Coup"',
     "/member reinstate @{anybody}",
     "/member role @{other} {lower}",

@@ -13,7 +13,7 @@ from storage.polls import interests, polls
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.groups import create_group
-from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
+from tests.support.scenarios.poll_group import list_audit_kinds
 from tests.support.snapshot import cached_setup
 
 
@@ -140,56 +140,6 @@ async def test_interest_declared_before_opening_prevents_scoring(world: World) -
 
 
 # Neutrality
-
-
-async def test_facilitator_with_an_interest_is_asked_to_reassign_the_poll(world: World) -> None:
-    ana, _, _, dan = await open_tea_poll(world)
-    await ana.send("/member role @ben facilitator")
-    declared = await ana.send('/disclose P-1 interest "I advise Leaf" recuse:no')
-    assert "Because you have declared an interest, someone else must determine the outcome" in declared.text
-    assert "Please reassign this poll" in (await ana.send_dm("/inbox")).text
-    await world.restart()
-    prompt = await ana.click("Reassign poll", expect="prompt")
-    assert "who" in prompt.text
-    reassigned = await ana.send("/poll reassign P-1 @ben")
-    assert reassigned.text.startswith("Reassigned to ben.")
-    assert "Reassigned to you" in (await world.get_actor("ben").send("/inbox")).text
-    assert "Please reassign this poll" not in (await ana.send_dm("/inbox")).text
-    assert await list_audit_facts(world, "poll.reassigned") == [{"to": 2}]
-    assert (await ana.send("/poll reassign P-1 @ben", expect="refusal")).error_code is ErrorCode.CONFLICT
-    assert "ana reassigned this poll to ben." in (await dan.send("/poll show P-1")).text
-
-
-async def test_former_facilitator_with_an_interest_is_asked_to_reassign_their_poll(world: World) -> None:
-    """The proposer remains responsible for a poll after losing the facilitator role."""
-    ana, ben, _, _ = await create_group(world)
-    await ana.send("/member role @ben facilitator")
-    await ben.send('/poll open "Buy tea?" closes:"in 3 days"')
-    await ana.send("/member role @ben member")
-    declared = await ben.send('/disclose P-1 interest "I sell tea" recuse:no')
-    assert "Because you have declared an interest, someone else must determine the outcome" in declared.text
-    await ben.send("/poll reassign P-1 @ana")
-
-
-async def test_invalid_reassignments_are_rejected(world: World) -> None:
-    ana, _, cleo, _ = await open_tea_poll(world)
-    await ana.send("/member role @cleo facilitator")
-    await ana.send("/member role @dan facilitator")
-    await cleo.send('/disclose P-1 interest "I sell tea" recuse:no')
-    await ana.send('/poll open "Never?"')
-    await ana.send('/poll cancel P-2 "asked too early"')
-    for name, line, code, expected in [
-        ("ben", "/poll reassign P-1 @ana", ErrorCode.NOT_ALLOWED, "Only ana or a facilitator"),
-        ("ana", "/poll reassign P-1 @ana", ErrorCode.MALFORMED, "You cannot reassign a poll to yourself"),
-        ("ana", "/poll reassign P-1 @ben", ErrorCode.MALFORMED, "not a facilitator"),
-        ("ana", "/poll reassign P-1 @zoe", ErrorCode.NOT_FOUND, "zoe"),
-        ("ana", "/poll reassign P-1 @cleo", ErrorCode.MALFORMED, "cleo does not count as neutral"),
-        ("ana", "/poll reassign P-2 @dan", ErrorCode.CONFLICT, "cancelled"),
-    ]:
-        rejected = await world.get_actor(name).send(line, expect="refusal")
-        assert rejected.error_code is code, line
-        assert expected in rejected.text
-        assert await list_audit_facts(world, "poll.reassigned") == []
 
 
 async def test_facilitator_with_an_interest_cannot_overrule_objections(world: World) -> None:
