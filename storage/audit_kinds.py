@@ -31,7 +31,6 @@ class BallotAudit(AuditKind):
 
     CAST = "ballot.cast"
     ENTERED = "ballot.entered"
-    CAST_BY_PROXY = "ballot.cast_by_proxy"
     WITHDRAWN = "ballot.withdrawn"
     VOIDED = "ballot.voided"
     ANSWER_DELETED = "ballot.answer_deleted"
@@ -152,10 +151,6 @@ class MemberAudit(AuditKind):
     REINSTATED = "member.reinstated"
     LEFT = "member.left"
     LINK_ISSUED = "member.link_issued"
-    ALTERNATE_REQUESTED = "member.alternate_requested"
-    ALTERNATE_ACCEPTED = "member.alternate_accepted"
-    ALTERNATE_DECLINED = "member.alternate_declined"
-    ALTERNATE_ENDED = "member.alternate_ended"
     TERM_EXPIRED = "member.term_expired"
     TERM_RESTORED = "member.term_restored"
 
@@ -228,7 +223,6 @@ class PollAudit(AuditKind):
     STAKEHOLDER_CHANGED = "poll.stakeholder_changed"
     VOTER_DEPARTED = "poll.voter_departed"
     VOTER_RETURNED = "poll.voter_returned"
-    ALTERNATE_REVOKED = "poll.alternate_revoked"
     CANCELLED = "poll.cancelled"
     ITEM_CANCELLED = "poll.item_cancelled"
     RESULT_WITHDRAWN = "poll.result_withdrawn"

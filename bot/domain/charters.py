@@ -73,8 +73,6 @@ class PollPolicy:
     """Whether a vote needs a reason: "optional" or "required"."""
     proposer_role: str = ""
     """The lowest role that may open a poll: "member" or "facilitator"."""
-    proxies: int | None = None
-    """How many proxies one member may hold. If it is unspecified, nobody may vote by proxy."""
 
     # Counting
     threshold: str = ""
@@ -152,8 +150,6 @@ class PollPolicy:
             rules["is_determined_by_facilitator"] = 1
         if self.runoff and method == "choice":
             rules["runoff"] = 1
-        if self.proxies:
-            rules["proxies"] = self.proxies
         return MappingProxyType({"method": method, **rules})
 
     def get_specified_settings(self) -> Mapping[str, Any]:

@@ -76,7 +76,6 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
     PollAudit.STAKEHOLDER_CHANGED: OrdinaryAct(Text("Voter’s stakeholder group changed during a poll")),
     PollAudit.VOTER_DEPARTED: OrdinaryAct(Text("Member left during a poll")),
     PollAudit.VOTER_RETURNED: OrdinaryAct(Text("Member returned during a poll")),
-    PollAudit.ALTERNATE_REVOKED: OrdinaryAct(Text("Member took back their voting rights from their alternate")),
     PollAudit.CANCELLED: PrivilegedAct(
         Text("Poll cancelled"),
         lambda n: Plural("{n} poll cancelled", "{n} polls cancelled", n=n),
@@ -129,7 +128,6 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         Text("Vote received by phone or email"),
         lambda n: Plural("{n} vote entered on behalf of a member", "{n} votes entered on behalf of members", n=n),
     ),
-    BallotAudit.CAST_BY_PROXY: OrdinaryAct(Text("Vote cast by proxy")),
     BallotAudit.WITHDRAWN: OrdinaryAct(Text("Vote withdrawn"), visibility=AuditVisibility.ANONYMOUS),
     BallotAudit.ANSWER_DELETED: PrivilegedAct(
         Text("Answer deleted"), lambda n: Plural("{n} answer deleted", "{n} answers deleted", n=n), only_on_others=True

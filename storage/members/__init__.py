@@ -1,1 +1,1 @@
-"""People and their memberships, offices, alternates and platform roles."""
+"""People and their memberships, offices and platform roles."""

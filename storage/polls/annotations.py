@@ -9,7 +9,7 @@ from storage.db.session import Session
 from storage.disclosures import Disclosure
 from storage.members.memberships import make_participant_name_expression
 from storage.objections.objections import Objection, ObjectionKind, is_about_poll_condition
-from storage.polls.alternates import DEPARTED_VOTER_COUNT_QUERY, RECUSAL_COUNT_QUERY
+from storage.polls.exclusions import DEPARTED_VOTER_COUNT_QUERY, RECUSAL_COUNT_QUERY
 from storage.polls.poll_changes import PollChange
 from storage.polls.poll_series import PollRecurrence
 from storage.polls.polls import Poll

@@ -71,8 +71,6 @@ class ExclusionReason(StrEnum):
     """Why a person on a voter roll does not take part."""
 
     RECUSED = "recused"
-    AWAY = "away"
-    """They are away for the whole poll, and an alternate votes instead."""
     LEFT_UNCOUNTED = "left_uncounted"
     """They left the channel without voting, and are no longer counted."""
     LEFT_STILL_COUNTED = "left_still_counted"

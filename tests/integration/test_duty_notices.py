@@ -18,14 +18,3 @@ async def test_gain_and_loss_of_a_role_are_announced_once(world: World) -> None:
     await ana.send("/member role @ben member")
     assert (await read_messages(world, "ben")).count("Your role in Tea is member") == 1
     assert not await read_messages(world, "ben")
-
-
-async def test_both_sides_hear_what_becomes_of_an_alternate(world: World) -> None:
-    _, ben, cleo = await create_group(
-        world, members={"ana": "government", "ben": "government", "cleo": "government role:observer"}
-    )
-    await ben.send("/member alternate @cleo")
-    await cleo.send("/member alternate @ben change:accept")
-    assert "Your request for an alternate has been accepted." in await read_messages(world, "ben")
-    await ben.send("/member alternate @cleo change:end")
-    assert "You are no longer needed as an alternate." in await read_messages(world, "cleo")

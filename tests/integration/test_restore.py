@@ -26,7 +26,6 @@ from tests.support.scenarios.offices import (
     open_nominations,
 )
 from tests.support.scenarios.poll_group import list_audit_kinds
-from tests.support.scenarios.proxies import grant_proxy
 from tests.support.web.site import fetch_page_as
 
 REVOKED = (
@@ -85,15 +84,17 @@ async def test_restore_reverts_offices_and_memberships(world: World, steering_gr
     await ben.send("/member recall @ana")
 
 
-async def test_restore_keeps_proxy_votes_and_items_but_restarts_a_secret_ballot(world: World) -> None:
-    ana, ben, chi, *others = await grant_proxy(world)
+async def test_restore_keeps_named_votes_and_items_but_restarts_a_secret_ballot(world: World) -> None:
+    ana, ben, chi, *others = await create_group(
+        world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "chi": GOVERNMENT, "dan": GOVERNMENT, "eve": CIVIL}
+    )
     await ana.send('/poll "Green tea?" closes:"in 1 day"')
     await ana.send('/poll "Adopt?" items:"Budget | Venue" closes:"in 1 day"')
     await ana.send('/poll "Who leads?" Ada, Bob votes:secret binding:yes closes:"in 1 day"')
     for actor in (ana, chi, *others):
         for vote in ("P-1 yes", "P-2 yes", "P-3 Ada"):
             await actor.send(f"/vote {vote}")
-    await chi.send("/vote P-1 no for:@ben")
+    await ben.send("/vote P-1 no")
     await ben.send("/vote P-2.1 no")
     await restore_from_backup(world, create_backup(world))
     inbox = (await ben.send("/inbox")).text

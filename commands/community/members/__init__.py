@@ -1,1 +1,1 @@
-"""Members: joining, roles, invitations, absences, alternates and linked accounts."""
+"""Members: joining, roles, invitations, absences and linked accounts."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.events import FirstCommandUsed, MemberLeft, PollEndReason
+from bot.framework.events import FirstCommandUsed, PollEndReason
 from bot.i18n import LazyText
 from bot.rendering.phrases import format_participation_policy
 from commands.common.context import Context
@@ -11,8 +11,8 @@ from commands.community.members.commands import DeclineInvitation
 from commands.community.members.services import invitations, recall
 from commands.community.members.views import joining as joining_views
 from commands.polls.domain.events import BindingPollEnded
-from storage.account import delivery_log, notifications
-from storage.members import alternates, memberships
+from storage.account import notifications
+from storage.members import memberships
 from storage.polls import office_votes
 
 
@@ -38,12 +38,6 @@ def greet_added_member(ctx: Context, event: FirstCommandUsed) -> LazyText | None
     return joining_views.format_greeting(
         group, inviter, selectors.format_newcomer_guide_hint(tx, group.id, member.participant_number)
     )
-
-
-def notify_stand_ins_of_departed_member(ctx: Context, event: MemberLeft) -> None:
-    """Notify those for whom a former member was the alternate or proxy, and whoever was theirs."""
-    numbers = alternates.list_partner_numbers(ctx.tx, ctx.group.id, event.participant_number)
-    delivery_log.schedule_participant_notification_planning(ctx.tx, ctx.group.id, numbers, ctx.now)
 
 
 def apply_passed_recall(ctx: Context, event: BindingPollEnded) -> None:

@@ -115,10 +115,6 @@ class MemberProfile(Member):
     """The capacity in which they usually vote. Null if the group does not ask."""
     contacts: list[MemberContact]
     """Their lobbying contacts, newest first."""
-    alternate_name: str | None
-    """Their alternate or proxy. Only on the viewer's own profile."""
-    proxy_until: AwareDatetime | None
-    """When the proxy expires. Null for an alternate."""
     email_address: str | None
     """Only for coordinators, and only while an invitation is pending or the member is unreachable."""
     actions: list[Action]

@@ -86,7 +86,7 @@ class Disclose(Command):
         BoolParam(
             description=Text("whether to recuse yourself from this poll"),
             label=Text("Your vote"),
-            hint=Text("A recusal is final if your alternate takes over, or if the poll is scored."),
+            hint=Text("A recusal is final if the poll is scored."),
             checkbox_label=Text("I recuse myself from this poll"),
             is_keyword_only=True,
         ),

@@ -17,7 +17,7 @@ POLL_QUESTIONS = (*PROPOSER_QUESTIONS, DisclosureQuestion.JURISDICTION)
 WHOLE_POLL_QUESTIONS = (*PROPOSER_QUESTIONS, DisclosureQuestion.CAPACITY)
 """The questions that describe what voters saw or did. They apply to all items, and are fixed when the poll ends."""
 _OBSERVER_QUESTIONS = (DisclosureQuestion.INTEREST, DisclosureQuestion.CAPACITY)
-"""Observers answer these too, because they can vote as alternates."""
+"""The questions that observers answer too."""
 
 
 def list_questions_in_use(policy: ParticipationPolicy) -> list[DisclosureQuestion]:

@@ -19,7 +19,6 @@ from storage.db.normalize import normalize_name
 from storage.disclosures import Disclosure
 from storage.members import memberships, people
 from storage.members.memberships import Member
-from storage.polls import alternates
 from storage.polls.annotations import get_annotations
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -121,8 +120,6 @@ def load_poll_disclosures(ctx: Context, poll: Poll) -> PollDisclosures:
 
 
 def has_vote(ctx: Context, poll: Poll) -> bool:
-    """Return whether the caller can vote in an open poll, even if an alternate is standing in for them."""
+    """Return whether the caller can vote in an open poll."""
     is_open = poll.state == PollStatus.OPEN and ctx.now < poll.closes_at
-    return is_open and (
-        find_own_voter(ctx, poll) is not None or alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person.id)
-    )
+    return is_open and (find_own_voter(ctx, poll) is not None)

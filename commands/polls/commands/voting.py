@@ -56,7 +56,7 @@ class CastVote(Command):
     for_: Annotated[
         PersonRef | None,
         PersonParam(
-            description=Text("the member whose proxy you hold, or who voted by phone or email"),
+            description=Text("the member who voted by phone or email"),
             label=Text("On behalf of"),
             is_keyword_only=True,
         ),

@@ -201,7 +201,6 @@ def _combine_rows(rows: Sequence[ResultRow]) -> ResultRow:
         voted_count=sum(row.voted_count for row in rows),
         totals_by_choice=tuple(totals.items()),
         is_withheld=any(row.is_withheld for row in rows),
-        proxy_count=sum(row.proxy_count for row in rows),
         delegated_count=sum(row.delegated_count for row in rows),
         combined_names=tuple(name for row in rows for name in row.stakeholder_names),
     )

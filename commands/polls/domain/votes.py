@@ -10,7 +10,6 @@ from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from commands.common.delivery.forecast import Forecast
-from storage.members.memberships import Member
 from storage.polls.polls import Poll
 from storage.polls.states import ReasonPolicy
 from storage.polls.voters import Voter
@@ -39,7 +38,7 @@ class BallotPaper:
     voter: Voter
     """The member, with the ballot that they had before this vote."""
     entered_by_number: ParticipantNumber | None = None
-    """The proxy or facilitator who fills it in for them, if any."""
+    """The facilitator who fills it in for them, if any."""
 
     @property
     def text_digest(self) -> str:
@@ -86,7 +85,7 @@ class VoteWithdrawn:
 
 @frozen
 class VoteEntered:
-    """A proxy or a facilitator voted for another member."""
+    """A facilitator entered another member's vote."""
 
     member_name: str
     choice: str
@@ -124,8 +123,6 @@ class VoteReceipt:
     voter: Voter
     """The member, with the ballot that they had before."""
     effect: VoteEffect
-    represented_members: Sequence[Member] = ()
-    """The members for whom the caller can now vote by proxy."""
 
 
 class QuestionChangedError(Exception):

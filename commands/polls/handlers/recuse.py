@@ -34,5 +34,5 @@ def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
             "recuse": "yes",
         }
         raise FormRequired(Disclose.path, form_values)
-    objection_notice, alternate = recusal.recuse_from_poll(ctx, poll, command.reason)
-    return managing.render_recusal(objection_notice, alternate, *list_recusal_buttons(ctx, poll))
+    objection_notice = recusal.recuse_from_poll(ctx, poll, command.reason)
+    return managing.render_recusal(objection_notice, *list_recusal_buttons(ctx, poll))

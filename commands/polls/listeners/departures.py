@@ -20,7 +20,7 @@ from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.cancelling import end_as_canceled
 from storage.audit_kinds import PollAudit
 from storage.members import memberships
-from storage.polls import alternates, participation, poll_series, polls, voter_rolls
+from storage.polls import exclusions, participation, poll_series, polls, voter_rolls
 from storage.polls.polls import Poll
 from storage.polls.states import ExclusionReason, PollChangeKind
 from storage.session import UnitOfWork
@@ -51,7 +51,7 @@ def exclude_departed_voter(ctx: Context, event: MemberDeactivated) -> None:
         if not still_counts:
             poll.roll_sizes = roll
         seq = log_poll_event(ctx, poll, PollAudit.VOTER_DEPARTED, None, {"participant": number})
-        alternates.exclude_voter(
+        exclusions.exclude_voter(
             tx,
             poll.id,
             membership_id,
@@ -66,7 +66,7 @@ def _keeps_min_quorum(tx: UnitOfWork, poll: Poll, voters: int) -> bool:
     rules = poll.rules
     roll = sum_roll_sizes(poll.roll_sizes)
     away = roll.eligible_count - roll.available_count
-    original_voters = roll.eligible_count + alternates.count_uncounted_departed_voters(tx, poll.id)
+    original_voters = roll.eligible_count + exclusions.count_uncounted_departed_voters(tx, poll.id)
     return _count_needed(rules, voters, away) >= MIN_QUORUM_SHARE_AFTER_DEPARTURES * _count_needed(
         rules, original_voters, away
     )

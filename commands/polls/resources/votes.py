@@ -34,7 +34,7 @@ from commands.polls.views.items import make_item_vote_buttons
 from storage.members.references import StakeholderGroupIndex
 from storage.polls import ballots, interests, poll_items, polls
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus, VoteVisibility
+from storage.polls.states import VoteVisibility
 
 
 def list_votes(ctx: Context, command: ShowPoll, filters: Filters) -> schemas.Votes:
@@ -58,9 +58,8 @@ def make_ballot_paper(ctx: Context, details: PollDetails, own: CallerVote) -> sc
     """Build the viewer's ballot paper, or return None if they cannot vote now."""
     poll = details.poll
     method = details.rules.method
-    can_reclaim = bool(own.alternate_name) and not own.is_recused and poll.state == PollStatus.OPEN
     may_take_part = ctx.membership_or_none is not None or poll.has_record_date
-    if not (may_take_part and (permissions.can_vote(ctx, poll) or can_reclaim)):
+    if not (may_take_part and permissions.can_vote(ctx, poll)):
         return None
     choices, shortcuts = _get_item_answers(ctx, poll) if poll.item_count else _get_answers(ctx, details)
     reason: Literal["optional", "required", "forbidden"] = poll.reason_policy.value
@@ -157,7 +156,7 @@ class VoteRequest(RequestBody):
     version: Annotated[str, Field(max_length=100)] | None = None
     """The `version` of the poll that the voter read. If its text has changed since, the vote is refused."""
     voter: RequestPersonId | None = None
-    """The id of the member whose proxy the caller holds or, for a facilitator, who voted by phone or email."""
+    """For a facilitator, the id of the member who voted by phone or email."""
 
     def to_arguments(self, current: Schema | None) -> dict[str, str]:
         """Return the arguments of `poll vote`, or raise `CommandError` if the ballot does not suit the poll."""

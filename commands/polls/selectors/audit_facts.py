@@ -5,15 +5,12 @@ The result of a secret poll contains only what may be published.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 from bot.domain import audit_chain
 from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.extra_texts import get_extra_texts
 from bot.domain.polls.results import PollResult, ResultRow
 from storage.charters.charters import PollCharter
 from storage.polls import agreements, personnel, polls, voter_rolls
-from storage.polls.alternates import AvailableAlternate
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -55,16 +52,11 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
     return facts
 
 
-def make_voter_facts(tx: UnitOfWork, poll: Poll, alternates: Sequence[AvailableAlternate]) -> dict[str, AuditValue]:
+def make_voter_facts(tx: UnitOfWork, poll: Poll) -> dict[str, AuditValue]:
     """Return who may vote in a poll that has just opened, as audit facts that only members may read."""
     facts: dict[str, AuditValue] = {"roll": _make_roll_facts(tx, poll)}
     if poll.is_record:
         facts["present"] = [*sorted(agreements.get_attendee_numbers(tx, poll.id))]
-    if alternates:
-        facts["substitutes"] = [
-            {"participant": alternate.participant_number, "for": alternate.represented_participant_number}
-            for alternate in sorted(alternates, key=lambda alternate: alternate.participant_number)
-        ]
     return facts
 
 
@@ -121,8 +113,6 @@ def _row_to_facts(row: ResultRow) -> dict[str, AuditValue]:
         values["meets_threshold"] = "yes" if row.meets_threshold else "no"
     if row.votes_over_affiliation_cap:
         values["uncounted"] = row.votes_over_affiliation_cap
-    if row.proxy_count:
-        values["by_proxy"] = row.proxy_count
     if row.is_withheld:
         values["counts"] = "withheld"
     else:

@@ -76,7 +76,7 @@ def summarize_polls(ctx: Context, rows: list[Poll]) -> list[PollSummary]:
     def list_turnout_rows(poll: Poll) -> Sequence[ResultRow]:
         if (outcome := outcomes.get(poll.id)) and outcome.result:
             return outcome.result.stakeholder_rows
-        return make_turnout_rows(poll, open_counts.get(poll.id, {}), {}, public=ctx.is_outsider)
+        return make_turnout_rows(poll, open_counts.get(poll.id, {}), public=ctx.is_outsider)
 
     return [
         make_summary(ctx, groups, poll, outcomes.get(poll.id), LiveTurnout(list_turnout_rows(poll))) for poll in rows
@@ -189,13 +189,6 @@ def make_vote(ctx: Context, groups: StakeholderGroupIndex, poll: Poll, vote: Nam
             name=ctx.localize_optional(vote.name),
             stakeholder_group=groups.find(vote.stakeholder),
         ),
-        proxy=PersonRef(
-            id=vote.proxy_number,
-            name=ctx.localize_optional(vote.proxy_name),
-            stakeholder_group=groups.find(vote.stakeholder),
-        )
-        if vote.proxy_number
-        else None,
         capacity=vote.capacity,
         capacity_label=ctx.localize(format_capacity(vote.capacity)) if vote.capacity else None,
         ballot=make_ballot(poll, vote.choice),

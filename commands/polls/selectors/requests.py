@@ -54,7 +54,6 @@ def get_call_to_vote(
     A secret vote is always ignored, unless somebody else has entered it. `batch` has all polls
     in a list that has this one. Their changes and objections are read together.
     """
-    represented = voter.represented_participant_number if voter else None
     entered_by = voter.entered_by_number if voter and voter.has_voted and not ignores_vote else None
     if ignores_vote or (poll.rules.is_secret and not entered_by):
         voter = None
@@ -74,7 +73,6 @@ def get_call_to_vote(
         voter=voter,
         amendment=find_amendment(tx, poll, voter),
         entered_by_name=get_participant_name(tx, poll.group_id, entered_by),
-        represented_name=get_participant_name(tx, poll.group_id, represented),
         is_blocked=is_promised and bool(summarize_objections_by_poll(tx, batch)[poll.id].open_short_ids),
         record=get_record_needs(tx, poll) if poll.is_record else None,
     )

@@ -1,4 +1,4 @@
-"""Detailed descriptions of a quorum, and of how abstentions and proxy votes count."""
+"""Detailed descriptions of a quorum, and of how abstentions count."""
 
 from __future__ import annotations
 
@@ -97,13 +97,3 @@ def describe_how_abstentions_count(rules: PollRules) -> LazyText | None:
             return Text("Abstentions count as votes against.")
         case ThresholdBase.ELIGIBLE_VOTERS:
             return Text("Abstaining or not voting counts as a vote against.")
-
-
-def describe_proxy_votes(proxy_count: int) -> LazyText | None:
-    """Say how many votes were cast by proxy, if any were."""
-    text = Plural(
-        "{n} vote by proxy does not count towards a quorum.",
-        "{n} votes by proxy do not count towards a quorum.",
-        n=proxy_count,
-    )
-    return text if proxy_count else None

@@ -38,7 +38,7 @@ NOT_APPLICABLE = {
     *("subgroup apply", "subgroup approve", "subgroup extend", "subgroup remove"),
     # These need other decision rules, offices or a longer history.
     *("appeal decide", "appeal support", "comment escalate", "decision actions", "decision supersede"),
-    *("election expire", "member alternate", "member recall", "objection overrule"),
+    *("election expire", "member recall", "objection overrule"),
     *("poll tiebreak", "privacy anonymise", "privacy keep"),
 }
 """The commands that need a situation which the script does not create. They must say so in a sheet."""

@@ -166,7 +166,6 @@ async def test_delegated_link_neither_reads_nor_changes_a_secret_vote(site: Site
         "member resign": {"confirmed": "yes"},
         "member role": {"who": "Kofi", "role": "observer"},
         "election withdraw": {"poll": "P-1"},
-        "member alternate": {"who": "ben"},
         "member recall": {"who": "ana"},
         "account email": {},
     }.items():

@@ -1,33 +1,13 @@
-"""Proxies, seat limits and the rules of treaty bodies on the web and in the API."""
+"""Seat limits and the rules of treaty bodies on the web and in the API."""
 
 from __future__ import annotations
 
 from tests.support.scenarios.elections import OPEN_ELECTION_LINE
-from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import list_audit_facts, send_batch
-from tests.support.scenarios.proxies import grant_proxy
 from tests.support.web.api_client import create_api_client
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
-
-
-async def test_proxy_votes_on_the_page_and_through_the_api(site: Site) -> None:
-    ana, _, chi, *_ = await grant_proxy(site.world, "gnso-council")
-    await ana.send('/poll "Adopt?" quorum:1/2')
-    browser = await sign_in_as(site, "chi")
-    form = await browser.click("Vote for ben", await browser.get("/~1/P-1"))
-    assert "Vote for ben: Adopt?" in form.visible_text
-    voted = await browser.click("Vote", form, **{"f-choice": "no"})
-    assert "Vote cast by proxy" in voted.visible_text
-    assert "by proxy chi" in (await browser.get("/~1/P-1")).visible_text
-    assert "Proxy chi until" in (await (await sign_in_as(site, "ben")).get("/~1/members/2")).visible_text
-
-    client = await create_api_client(site, chi)
-    poll = await client.post("polls/P-1/votes", {"ballot": {"type": "choice", "choice": "yes"}, "voter": 2})
-    quorum = next(condition for condition in poll["conditions"] if condition["kind"] == "quorum")
-    assert (poll["turnout"]["voted"], quorum["actual"], poll["own_vote"]["ballot"]) == (1, 0, None)
-    (vote,) = (await client.get("polls/P-1/votes"))["items"]
-    assert (vote["voter"]["name"], vote["proxy"]["name"], vote["label"]) == ("ben", "chi", "Yes")
 
 
 async def test_members_page_shows_vacant_seats(site: Site) -> None:
@@ -44,9 +24,10 @@ async def test_members_page_shows_vacant_seats(site: Site) -> None:
 
 
 async def test_page_shows_the_limit_that_rejected_a_proposal(site: Site) -> None:
-    ana, *others = await grant_proxy(
-        site.world, 'majority overrides:"proxies=1 | max_votes_against=1 | max_share_abstaining=1/2"'
+    ana, *others = await create_group(
+        site.world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "chi": GOVERNMENT, "dan": GOVERNMENT, "eve": CIVIL}
     )
+    await ana.send('/charter propose majority overrides:"max_votes_against=1 | max_share_abstaining=1/2"')
     await ana.send('/poll "Adopt?" closes:"in 1 hour"')
     choices = ("yes", "yes", "yes", "no", "no")
     await send_batch(site.world, zip((ana, *others), (f"/vote P-1 {choice}" for choice in choices), strict=True))

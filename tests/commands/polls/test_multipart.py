@@ -15,7 +15,6 @@ from storage.charters import charters
 from storage.polls import polls
 from tests.support.chat.platform_limits import check_form
 from tests.support.harness import World
-from tests.support.scenarios.alternates import MEMBERS_AND_OBSERVER, appoint_alternate
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.multipart_polls import FIVE_ITEMS, REPORT, open_multipart_poll
 from tests.support.web.site import fetch_public_page
@@ -94,14 +93,11 @@ async def test_invalid_item_lists_are_rejected(world: World, parts: str, expecte
     assert expected in response.text
 
 
-async def test_alternates_entered_votes_recusals_and_recurrence_apply_to_every_item(world: World) -> None:
-    ana, ben, _, eve = await create_group(world, members=MEMBERS_AND_OBSERVER)
-    await appoint_alternate(world)
-    await ben.send('/away until:"in 30 days"')
+async def test_entered_votes_recusals_and_recurrence_apply_to_every_item(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
     await ana.send(f'/poll "{REPORT}" items:"{FIVE_ITEMS}"')
-    assert (await eve.send("/vote P-1 yes")).text.startswith("You voted yes on all 5 items.")
-    await ben.send("/vote P-1.2 no")  # Ben is back, and has the votes of Eve.
-    await eve.send("/vote P-1 yes", expect="refusal")
+    assert (await ben.send("/vote P-1 yes")).text.startswith("You voted yes on all 5 items.")
+    await ben.send("/vote P-1.2 no")
     assert "No: item 2\n" in (await ben.send("/vote P-1 no 2")).text
     await ana.send("/member import Mary, government")
     assert (await ana.send("/vote P-1 1=no, 2=yes for:Mary")).text.startswith("Vote recorded for Mary: item by item.")

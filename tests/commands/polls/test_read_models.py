@@ -53,7 +53,7 @@ async def test_each_method_has_its_ballot_and_totals(
     await members[-1].send(f'/vote P-1 "{vote}" reason:"Taste"')
     await world.advance(hours=1)
     votes = await run_query(ana, "polls/{poll}/votes", poll="P-1")
-    assert [(row["reason"], row["proxy"]) for row in votes["items"]] == [("Taste", None), *[(None, None)] * 3]
+    assert [row["reason"] for row in votes["items"]] == ["Taste", None, None, None]
     assert ballot in votes["items"][0]["ballot"].values()
     poll = await run_query(ana, "polls/{poll}", poll="P-1")
     assert poll["ballot_paper"] is None

@@ -8,7 +8,6 @@ from bot.errors import ErrorCode
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import activate_group
-from tests.support.scenarios.proxies import grant_proxy
 from tests.support.scenarios.refusals import assert_refused
 
 OPEN_SCORED_POLL = '/poll "Grade the workshops" items:"Cables | Radio" method:score'
@@ -96,18 +95,6 @@ async def test_facilitator_cannot_enter_a_conflict_of_interest_for_a_member(worl
     await assert_refused(
         ana, '/vote P-1 "1=interest, 2=3" for:Kofi', "a conflict of interest on another member’s behalf"
     )
-
-
-@pytest.mark.all_modules
-async def test_proxy_is_not_valid_across_the_stakeholder_groups_of_a_roll(world: World) -> None:
-    ana, _, _, dan, eve = await grant_proxy(world)
-    await activate_group(world)
-    await ana.send('/poll "Tea?"')
-    await ana.send("/member move @eve government")
-    await dan.send('/proxy @eve until:"31 january"')
-    await eve.send("/inbox")
-    await eve.click("Accept")
-    await assert_refused(eve, "/vote P-1 yes for:@dan", "represents a different stakeholder group in this poll")
 
 
 @pytest.mark.parametrize("has_rejoined", [False, True])

@@ -1,4 +1,4 @@
-"""A recusal can be withdrawn while its poll is open, unless an alternate has taken over."""
+"""A recusal can be withdrawn while its poll is open."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import pytest
 
 from tests.support.database.verification import assert_verified
 from tests.support.harness import World
-from tests.support.scenarios.alternates import MEMBERS_AND_OBSERVER, appoint_alternate
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import activate_group, read_memberships
 from tests.support.scenarios.offices import read_reply
@@ -34,13 +33,11 @@ async def test_member_returns_to_the_roll_without_their_earlier_vote(world: Worl
     await assert_verified(world)
 
 
-async def test_recusal_is_final_after_an_alternate_a_removal_or_the_deadline(world: World) -> None:
-    ana, ben, dan, _ = await create_group(world, members=MEMBERS_AND_OBSERVER)
-    await appoint_alternate(world)
+async def test_recusal_is_final_after_a_removal_or_the_deadline(world: World) -> None:
+    ana, _, _, dan = await create_group(world)
     await ana.send('/poll "Adopt?"')
-    for member in (ana, ben, dan):
+    for member in (ana, dan):
         await member.send(RECUSE)
-    assert "alternate has taken over" in await read_reply(ben, WITHDRAW, expect="refusal")
     await ana.send('/member remove @dan "Has left."')
     await dan.send(WITHDRAW, expect="refusal")
     await world.advance(days=15)

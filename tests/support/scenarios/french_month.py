@@ -24,9 +24,6 @@ ana: /charter show preset:consent
 ana: /settings
 ana: /settings language:fr
 ana: /member list
-dia: /member alternate @gil
-gil: /inbox
-gil: press "Accepter"
 chloe: /disclose interest "Je conseille deux fournisseurs"
 dia: /member show
 

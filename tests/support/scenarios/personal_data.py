@@ -77,7 +77,6 @@ async def create_personal_data(world: World) -> tuple[Actor, Actor]:
         (ana, '/reminder add "Bring cups" "in 20 days" to:@zoe'),
         (ana, '/member remove @dan "for the test"'),
         (zoe, '/member away "in 40 days" "in 50 days"'),
-        (zoe, "/member alternate @dora"),
     )
     for actor, line in lines:
         await actor.send(line)

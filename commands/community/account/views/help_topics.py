@@ -176,12 +176,6 @@ HELP_TERMS = (
         Text("Observers can follow all of the group’s work and submit comments, but cannot vote."),
         Text("/member role @hla observer"),
     ),
-    HelpTerm(
-        Text("Alternate"),
-        Text("An alternate votes on behalf of a member who is unable to vote."),
-        Text("/member alternate @kofi"),
-        ("alternate",),
-    ),
 )
 
 

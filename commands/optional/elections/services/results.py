@@ -211,7 +211,7 @@ def _list_group_shortages(
     shortages = seat_limits.list_candidate_shortages(tx, group_id, counted_at, members, to_fill)
     if not shortages or not _is_for_officers(election):
         return shortages
-    roll = office_votes.make_office_vote_roll(tx, group_id, ctx.now, closes_at)
+    roll = office_votes.make_office_vote_roll(tx, group_id, ctx.now)
     candidates = [None if roll.has_participant(member.participant_number) else member for member in members]
     return seat_limits.list_candidate_shortages(tx, group_id, counted_at, candidates, to_fill)
 

@@ -40,10 +40,9 @@ def is_result_certain(
         for size in roll
     ]
     current = _summarize_result(count_poll(rules, options, roll, counts, exclusions=exclusions))
-    by_proxy = QuorumExclusions(proxy_counts=exclusions.proxy_counts)
     for choice in list_choices(rules, options):
         remaining = [BallotCount(stakeholder, choice, number) for stakeholder, number in missing if number]
-        if _summarize_result(count_poll(rules, options, roll, [*counts, *remaining], exclusions=by_proxy)) != current:
+        if _summarize_result(count_poll(rules, options, roll, [*counts, *remaining])) != current:
             return False
     return True
 

@@ -57,7 +57,6 @@ def summarize_item_results(
         total.available_count,
         sum(voted.values()),
         decision_quorum=decision_quorum,
-        proxy_count=max((result.overall_row.proxy_count for result in results), default=0),
     )
     passed = sum(result.has_passed for result in results)
     verdict = Verdict(

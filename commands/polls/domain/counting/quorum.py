@@ -26,14 +26,12 @@ _SMALL_GROUP_SIZE: Final = 4 * MIN_VOTERS_FOR_DECISION
 
 @frozen
 class QuorumExclusions:
-    """Votes that are counted but cannot make up the decision quorum or, if cast by proxy, any quorum."""
+    """Votes that are counted but cannot make up the decision quorum."""
 
     excluded_vote_count: int = 0
     """The number of votes cast by new members or entered by a facilitator on someone's behalf."""
     has_proposer_voted: bool = False
-    """Whether the proposer or their alternate has voted, in which case at least one other vote is needed."""
-    proxy_counts: Counter[str] = field(default_factory=Counter)
-    """The number of votes cast by proxy, by stakeholder group. The fields above ignore these votes."""
+    """Whether the proposer has voted, in which case at least one other vote is needed."""
     delegated_counts: Counter[str] = field(default_factory=Counter)
     """The number of secret votes that a coordinator could have cast, by stakeholder group.
 

@@ -42,7 +42,6 @@ def make_overall_row(
     return replace(
         row,
         decision_quorum=decision_quorum,
-        proxy_count=exclusions.proxy_counts.total(),
         delegated_count=exclusions.delegated_counts.total(),
     )
 
@@ -79,7 +78,6 @@ def make_stakeholder_rows(
         group_rows.append(
             replace(
                 group_row,
-                proxy_count=exclusions.proxy_counts[size.stakeholder_name],
                 delegated_count=exclusions.delegated_counts[size.stakeholder_name],
             )
         )

@@ -141,7 +141,7 @@ def determine_result(
     winners = tuple(choice for choice, _ in verdict.option_totals[: verdict.winner_count])
     if election_result is not None and verdict.reason is ResultReason.TIE:
         winners = election_result.winner_keys
-    passed = verdict.reason in _PASSING_REASONS and overall.quorum_vote_count >= overall.decision_quorum
+    passed = verdict.reason in _PASSING_REASONS and overall.voted_count >= overall.decision_quorum
     return PollResult(rules.method, passed, winners, verdict, overall, group_rows, merged_row)
 
 
@@ -252,7 +252,7 @@ def _check_consensus(count: _Count) -> Verdict | None:
     overall = count.overall
     if count.objections.open:
         return _check_vetoes(count) if rules.has_fallback_vote else None
-    lacks_quorum = overall.quorum_vote_count < overall.decision_quorum and not is_silence_quorum_met(rules, overall)
+    lacks_quorum = overall.voted_count < overall.decision_quorum and not is_silence_quorum_met(rules, overall)
     lacks_support = overall.voted_count + overall.silent_count < rules.min_votes_in_favor
     if rules.has_active_silence_quorum and (lacks_quorum or lacks_support):
         return count.make_verdict(ResultReason.TOO_FEW_REACHED)
@@ -274,13 +274,13 @@ def _check_silence(count: _Count) -> Verdict | None:
 def _check_quorum(count: _Count) -> Verdict | None:
     overall = count.overall
     # Even a non-binding result would reveal how individuals voted.
-    is_below_higher_quorum = max(overall.decision_quorum, overall.quorum_vote_count) < overall.result_quorum
+    is_below_higher_quorum = max(overall.decision_quorum, overall.voted_count) < overall.result_quorum
     if has_too_few_secret_votes(count.rules, overall) and not is_below_higher_quorum:
         return count.make_verdict(ResultReason.TOO_FEW_SECRET_VOTES, required_count=overall.decision_quorum)
     # A facilitator cannot determine the outcome without the decision quorum.
-    if not count.rules.method.traits.is_decided_by_count and overall.quorum_vote_count < overall.decision_quorum:
+    if not count.rules.method.traits.is_decided_by_count and overall.voted_count < overall.decision_quorum:
         return count.make_verdict(ResultReason.NO_QUORUM, required_count=overall.decision_quorum)
-    if overall.quorum_vote_count < overall.result_quorum:
+    if overall.voted_count < overall.result_quorum:
         return count.make_verdict(ResultReason.NO_QUORUM, required_count=overall.result_quorum)
     return None
 
@@ -294,11 +294,11 @@ def _check_abstentions(count: _Count) -> Verdict | None:
 def _check_stakeholder_quorums(count: _Count) -> Verdict | None:
     """Check that each stakeholder group has its quorum, and that enough of them voted."""
     rows = count.group_rows
-    if inquorate := tuple(row.stakeholder_name or "" for row in rows if row.quorum_vote_count < row.result_quorum):
+    if inquorate := tuple(row.stakeholder_name or "" for row in rows if row.voted_count < row.result_quorum):
         verdict = count.make_verdict(ResultReason.NO_GROUP_QUORUM)
         return replace(verdict, failing_group_names=inquorate, failing_group_count=len(inquorate))
     groups = [row for row in rows if row.stakeholder_name and (row.available_count or row.voted_count)]
-    voted = sum(row.quorum_vote_count > 0 for row in groups)
+    voted = sum(row.voted_count > 0 for row in groups)
     needed = min(count.rules.min_stakeholder_groups, len(groups))
     if voted < needed:
         return replace(count.make_verdict(ResultReason.TOO_FEW_GROUPS, required_count=needed), voting_group_count=voted)
@@ -466,7 +466,7 @@ def _determine_uncontested_result(
             failing_group_count=0,
             required_count=0,
         )
-    passed = bool(approved) and overall.quorum_vote_count >= overall.decision_quorum
+    passed = bool(approved) and overall.voted_count >= overall.decision_quorum
     return PollResult(
         rules.method,
         passed,

@@ -93,7 +93,7 @@ async def test_coordinators_token_cannot_grant_access_or_add_recipients(site: Si
     ana, *_ = await create_group(site.world)
     client = await create_api_client(site, ana)
     for command in (
-        *("member/role", "member/add", "member/import", "member/alternate", "rotation/create"),
+        *("member/role", "member/add", "member/import", "rotation/create"),
         *("member/join", "member/decline", "member/leave", "member/resign"),
         *("webhook/add", "group/channel", "group/allow", "group/settings"),
         *("token/add", "token/revoke", "account/link", "account/email", "account/signout", "privacy/erase"),

@@ -127,34 +127,6 @@ async def test_members_hear_that_nominations_have_opened(tea: ChatAndEmailWorld)
     assert [tea.list_times(name, "Nominations close") for name in ("ana", "ben")] == [[], ["Wed 2 09:00"]]
 
 
-@pytest.mark.parametrize(
-    ("demoted", "reader", "text"), [("ben", "cleo", "cannot vote for them"), ("cleo", "ben", "cannot vote for you")]
-)
-async def test_a_member_and_their_proxy_hear_if_the_other_loses_their_vote(
-    tea: ChatAndEmailWorld, demoted: str, reader: str, text: str
-) -> None:
-    await tea.send("ana", '/charter propose majority overrides:"proxies=1"')
-    await tea.send("ben", "/proxy @cleo")
-    await tea.send("cleo", "/member alternate @ben accept")
-    await advance_to(tea, 1, 12)
-    await tea.send("ana", f"/member role @{demoted} observer")
-    await advance_to(tea, 4)
-    assert tea.list_times(reader, text) == ["Wed 2 09:00"]
-
-
-@pytest.mark.parametrize(("leaver", "reader"), [("ben", "cleo"), ("cleo", "ben")])
-async def test_a_member_and_their_alternate_hear_if_the_other_leaves(
-    tea: ChatAndEmailWorld, leaver: str, reader: str
-) -> None:
-    await tea.send("ana", "/member role @cleo observer")
-    await tea.send("ben", "/member alternate @cleo")
-    await tea.send("cleo", "/member alternate @ben accept")
-    await advance_to(tea, 2, 12)
-    await tea.send(leaver, "/member leave confirmed:yes")
-    await advance_to(tea, 5)
-    assert tea.list_times(reader, f"{leaver} has left the group") == ["Thu 3 09:00"]
-
-
 async def test_a_holiday_is_announced_in_two_sentences(tea: ChatAndEmailWorld) -> None:
     await tea.publish_page("ana", "harmattan")
     await tea.invite("ana", "eun")

@@ -50,7 +50,6 @@ async def test_help_all_lists_what_the_reader_may_use(world: World) -> None:
         ("action items", "/action add"),
         ("nomination", "/nominate"),
         ("apologies", "/apologies"),
-        ("alternate", "/member alternate"),
         ("comment", "/comment disposition"),
         ("meeting", "/help agenda"),
     ],

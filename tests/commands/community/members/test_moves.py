@@ -11,7 +11,6 @@ from bot.ids import MembershipId
 from storage.polls import voter_rolls
 from storage.polls.ballots import Ballot
 from tests.support.harness import Actor, World
-from tests.support.scenarios.alternates import MEMBERS_AND_OBSERVER, appoint_alternate
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
 from tests.support.scenarios.new_groups import activate_group, read_memberships
 
@@ -144,18 +143,6 @@ async def test_vote_follows_a_claimed_membership_to_its_stakeholder_group(world:
     await ana.click("Confirm identity")
     membership_id = await world.read_db(lambda tx: tx.exec(select(Ballot.membership_id)).one())
     assert await world.read_db(lambda tx: voter_rolls.get_stakeholder(tx, 1, MembershipId(membership_id))) == GOVERNMENT
-
-
-async def test_alternate_who_has_moved_does_not_step_in(world: World) -> None:
-    ana, ben, _, eve = await create_group(world, members=MEMBERS_AND_OBSERVER)
-    await appoint_alternate(world)
-    for question in ("Adopt?", "Publish?"):
-        await ana.send(f'/poll "{question}"')
-    await ben.send('/poll recuse P-1 "I wrote it." confirmed:yes')
-    await ana.send("/member move @eve civil society")
-    await ben.send('/poll recuse P-2 "I wrote it." confirmed:yes')
-    await eve.send("/vote P-1 yes")
-    await eve.send("/vote P-2 yes", expect="refusal")
 
 
 async def test_unclaimed_membership_is_corrected_directly(world: World, ana: Actor) -> None:

@@ -227,21 +227,6 @@ async def test_no_voter_is_excluded_while_nominations_are_open(world: World, ste
     await ana.send('/member remove @spam "Spam"')
 
 
-async def test_a_coordinator_does_not_void_the_vote_of_an_alternate(world: World, steering_group: list[Actor]) -> None:
-    ana, ben, *_, gus = steering_group
-    zoe = world.get_actor("zoe")
-    await ana.send("/member add @zoe role:observer")
-    await gus.send("/member alternate @zoe")
-    await zoe.send("/member alternate @gus change:accept")
-    await gus.send('/member away "in 30 days"')
-    await ben.send("/member recall @ana")
-    await zoe.send("/vote P-2 yes")
-    for line in ('away "in 30 days" who:@gus cancel:yes', 'away "in 30 days" who:@chi'):
-        assert "Please wait until the vote has concluded." in await read_refusal(ana, f"/member {line}")
-    assert "Turnout: 1 of 7" in await read_reply(ben, "/poll show P-2")
-    await gus.send("/member back")
-
-
 # Terms and coordinators
 
 
@@ -337,7 +322,6 @@ async def test_nobody_controls_a_vote_that_is_about_them(world: World, steering_
         for line in (
             'cancel {} "No"',
             'extend {} "in 40 days" "Later"',
-            "reassign {} @chi",
             "remind {}",
             "close {}",
         ):

@@ -122,7 +122,6 @@ def test_poll_kind_with_its_own_method_uses_its_own_rules() -> None:
     assert council.get_policy("start-pdp").to_rule_values("houses") == {
         "method": "houses",
         "houses": ">1/3 each | >2/3 one",
-        "proxies": 1,
     }
     assert council.get_policy("start-pdp").visibility == "open"
     assert council.get_policy("").to_rule_values("vote")["group_threshold"] == ">1/2 of roll"

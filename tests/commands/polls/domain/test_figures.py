@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from dataclasses import replace
 from fractions import Fraction
 
@@ -16,7 +15,7 @@ from bot.domain.polls.thresholds import MAJORITY, Threshold
 from bot.domain.polls.verdict import ResultReason, Verdict
 from commands.polls.domain import disclosure
 from commands.polls.domain.counting.item_results import ScoreTotal, make_score_total, summarize_item_results
-from commands.polls.domain.counting.quorum import QuorumExclusions, calculate_default_reduced_quorum
+from commands.polls.domain.counting.quorum import calculate_default_reduced_quorum
 from commands.polls.domain.counting.silence import UnnotifiedVoter, add_reach, withhold_decision
 from commands.polls.domain.counting.verdict import count_poll
 from tests.support.samples.poll_cases import OPTIONS, count_motion, make_counts, make_roll
@@ -138,18 +137,6 @@ def test_house_threshold_is_measured_against_its_base(base: str, size: int) -> N
 def test_breakdown_never_just_repeats_the_total(names: list[str], is_shown: bool) -> None:
     result = replace(count_motion(VOTE, 1, 0), stakeholder_rows=tuple(ResultRow(name, 1, 1, 1) for name in names))
     assert bool(result.breakdown) is is_shown
-
-
-def test_group_that_votes_only_by_proxy_has_not_taken_part() -> None:
-    counts = make_counts(a={"yes": 1}, b={"yes": 1})
-    result = count_poll(
-        replace(VOTE, min_stakeholder_groups=2),
-        (),
-        make_roll(a=2, b=2),
-        counts,
-        exclusions=QuorumExclusions(proxy_counts=Counter(b=1)),
-    )
-    assert (result.verdict.reason, result.verdict.voting_group_count) == (ResultReason.TOO_FEW_GROUPS, 1)
 
 
 def test_reduced_quorum_of_a_large_group_is_debians_rounded() -> None:

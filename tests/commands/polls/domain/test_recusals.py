@@ -1,4 +1,4 @@
-"""The effect of recusals and alternates on the voter roll, quorums and thresholds."""
+"""The effect of recusals on the voter roll, quorums and thresholds."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ from bot.domain.polls.poll_rules import (
     PollRules,
     RollSize,
     remove_voter_from_sizes,
-    substitute_alternate_in_sizes,
 )
 from bot.domain.polls.results import BallotCount
 from bot.domain.polls.thresholds import Threshold
@@ -42,11 +41,6 @@ def test_roll_threshold_excludes_recused_voters() -> None:
     assert not count_poll(rules, (), before, votes).has_passed
     after = remove_voter_from_sizes(remove_voter_from_sizes(before, "civil", available=True), "civil", available=True)
     assert count_poll(rules, (), after, votes).has_passed
-
-
-def test_alternate_keeps_roll_size_and_is_available() -> None:
-    assert substitute_alternate_in_sizes(make_roll(civil=3), "civil", available=True) == make_roll(civil=3)
-    assert substitute_alternate_in_sizes(make_roll(civil=(3, 2)), "civil", available=False) == make_roll(civil=3)
 
 
 @pytest.mark.parametrize(

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from bot.domain.polls.choices import ALL_LOWEST_RATINGS_CHOICE
 from bot.domain.polls.methods import ABSTAIN, VotingMethod
 from bot.domain.polls.poll_rules import PollRules
@@ -32,12 +30,6 @@ def test_poll_passes_if_one_item_does() -> None:
     assert result.has_passed
     assert (result.verdict.in_favor_count, result.verdict.against_count, result.verdict.abstention_count) == (1, 2, 0)
     assert not summarize_items(failed, failed).has_passed
-
-
-def test_poll_has_as_many_proxies_as_the_item_with_most() -> None:
-    item = count_motion(RULES, 3, 1)
-    by_proxy = replace(item, overall_row=replace(item.overall_row, proxy_count=2))
-    assert summarize_items(item, by_proxy, by_proxy).overall_row.proxy_count == 2
 
 
 def test_poll_without_counted_items_has_only_a_turnout() -> None:

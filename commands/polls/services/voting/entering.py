@@ -1,0 +1,84 @@
+"""Entering a vote that a member gave a facilitator by phone or email."""
+
+from __future__ import annotations
+
+from bot.domain.delivery_log import Speed
+from bot.errors import CommandError, permission_denied_error
+from bot.framework.params import PersonRef
+from bot.i18n import Text
+from commands.common.context import Context
+from commands.common.delivery import forecast
+from commands.polls import permissions
+from commands.polls.commands.voting import CastVote
+from commands.polls.domain.votes import BallotPaper, VoteEntered, VoteReceipt
+from commands.polls.selectors.forecasts import get_vote_policy
+from commands.polls.services.voting import admission, ballot_box, item_votes, parsing
+from storage.account import delivery_log, linking
+from storage.polls import exclusions, voters
+from storage.polls.polls import Poll
+from storage.polls.states import VoteVisibility
+from storage.polls.voters import Voter
+from storage.session import UnitOfWork
+
+
+def enter_vote(ctx: Context, command: CastVote, member: PersonRef) -> VoteReceipt:
+    """Enter another member's vote. They are notified, and can change it."""
+    if ctx.person.is_deactivated:
+        admission.require_can_vote(ctx, command.poll, command)
+    admission.require_current_text(ctx, command.poll, command.hash)
+    voter = require_can_enter_vote(ctx, command.poll, member)
+    assert member.person_id is not None, "they are on the roll"
+    paper = BallotPaper(command.poll, voter, entered_by_number=ctx.membership.participant_number)
+    if paper.poll.item_count:
+        choice = item_votes.enter_votes(ctx, paper, command)
+    else:
+        vote = parsing.parse_vote(ctx, paper.poll, paper.voter, command)
+        parsing.require_reason(paper.poll, vote)
+        ballot_box.record_vote(ctx, paper, vote)
+        choice = vote.choice
+    delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
+    policy = get_vote_policy(paper.poll)
+    planned = forecast.make_forecast(
+        ctx, [member.person_id], policy.with_speed(Speed.AT_ONCE), deadline=paper.poll.closes_at, is_repeat=True
+    )
+    return VoteReceipt(paper.poll, paper.voter, VoteEntered(member.name, choice, planned))
+
+
+def require_can_enter_vote(ctx: Context, poll: Poll, member: PersonRef) -> Voter:
+    """Check that the caller may enter a member's vote in a poll, and return that voter."""
+    if poll.collects_answers:
+        raise permission_denied_error(Text("An answer is shown as its author’s own words, so only they can post it."))
+    if ctx.membership_or_none is None or not ctx.membership.can_facilitate:
+        raise permission_denied_error(Text("Only facilitators can enter a vote on another member’s behalf."))
+    permissions.require_poll_open(poll, ctx.now)
+    _require_poll_takes_entered_votes(poll)
+
+    voter = voters.find_for_person(ctx.tx, poll, member.person_id)
+    if voter is None or member.person_id is None:
+        raise _not_on_roll_error(ctx.tx, poll, member)
+    if not all(account.is_email_account for account in linking.list_accounts(ctx.tx, member.person_id)):
+        text = Text(
+            "You cannot record a vote for {name}, who has a chat account and must use it to vote.", name=member.name
+        )
+        raise permission_denied_error(text)
+    if voter.choice is not None and not voter.entered_by_number:
+        text = Text("{name} has already voted. No one else can change that vote.", name=member.name)
+        raise permission_denied_error(text)
+    return voter
+
+
+def _require_poll_takes_entered_votes(poll: Poll) -> None:
+    if poll.visibility == VoteVisibility.SECRET:
+        raise permission_denied_error(Text("This is a secret ballot, so members must cast their own votes."))
+    if poll.participant_numbers:
+        raise permission_denied_error(Text("In an election or recall, members must cast their own votes."))
+    if poll.has_record_date:
+        raise permission_denied_error(Text("In a vote on the decision rules, members must cast their own votes."))
+
+
+def _not_on_roll_error(tx: UnitOfWork, poll: Poll, member: PersonRef) -> CommandError:
+    if member.person_id and exclusions.find_recusal(tx, poll.id, member.person_id):
+        text = Text("{name} has recused themselves from this poll, so no one can cast their vote.", name=member.name)
+    else:
+        text = Text("{name} is not eligible to vote in this poll.", name=member.name)
+    return permission_denied_error(text)
