@@ -75,7 +75,6 @@ class DecisionAudit(AuditKind):
     MINORITY_VIEW_DELETED = "decision.minority_view_deleted"
     MINORITY_VIEW_ADDED = "decision.minority_view_added"
     REVIEW_SCHEDULED = "decision.review_scheduled"
-    PROGRESS_REPORTED = "decision.progress_reported"
 
 
 class DigestAudit(AuditKind):

@@ -147,17 +147,6 @@ class MembersChanged(Event):
 
 
 @frozen
-class ActionItemChanged(Event):
-    """The event that an action item which follows up a poll has changed, for example by being added or completed.
-
-    The decisions feature then refreshes the progress that it shows for that poll's decision.
-    """
-
-    group_id: int
-    poll_short_id: str
-
-
-@frozen
 class DecisionSuspensionEnded(Event):
     """The event that a decision's suspended action items are to be resumed or cancelled.
 

@@ -1,1 +1,1 @@
-"""Decisions, their appeals and their implementation status."""
+"""Decisions, their appeals, and who keeps their standing in a dispute."""

@@ -24,7 +24,7 @@ pytestmark = pytest.mark.small
 MODULE_WORDS = re.compile(
     r"(?<!Record what a )meeting"  # Recording a decision needs no module.
     r"|/meet\b|agenda|election|nominat|liaison|subgroup|glossary|library|webhook|sign-on"
-    r"|public comment|participation policy|minority view|supersede|review date|update status|mediat|appeal",
+    r"|public comment|participation policy|minority view|supersede|review date|mediat|appeal",
     re.IGNORECASE,
 )
 SCHEDULE_LINE = '/meeting schedule "in 9 days" about:"Budget"'
@@ -378,12 +378,6 @@ async def test_pages_show_nothing_of_a_module_that_is_off(ana: Actor, world: Wor
         "/settings/more",
     )
     assert list_mentions({path: await fetch_page_as(ana, f"/{address}{path}") for path in paths}) == []
-
-
-@pytest.mark.usefixtures("decided")
-async def test_tracked_decision_keeps_its_status_button(ana: Actor) -> None:
-    await ana.send("/decision status D-1 in-progress")
-    assert "Update status" in (await ana.send("/decision show D-1")).text
 
 
 async def test_completion_offers_only_listed_commands(ana: Actor, world: World) -> None:

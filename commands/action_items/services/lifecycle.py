@@ -12,7 +12,6 @@ from bot.contracts.interactions import Reply, RequestSource
 from bot.dates.timezones import move_local_time
 from bot.domain.audit_chain import AuditValue, format_timestamp
 from bot.errors import invalid_argument_error, require_change
-from bot.framework.events import ActionItemChanged
 from bot.framework.hooks import ExtensionPoint
 from bot.framework.params import CLEARED, get_edited_value
 from bot.framework.undo import UNDO_PERIOD, undo_conflict_error
@@ -259,8 +258,6 @@ def _apply_snapshot(ctx: Context, item: ActionItem, new: ItemSnapshot) -> None:
     _retract_undone_edit(ctx, item, ActionItemAudit.EDITED)
     item.mark_changed(ctx.now)
     recording.record_change(ctx, item, ActionItemAudit.EDITED, recording.list_responsible(item), _make_facts(ctx, item))
-    for poll_id in filter(None, {old.poll_id} ^ {new.poll_id}):
-        ctx.emit_event(ActionItemChanged(item.group_id, ctx.tx.get_one(Poll, poll_id).short_id))
 
 
 def _set_due_date(ctx: Context, item: ActionItem, due_at: datetime | None) -> None:

@@ -11,7 +11,6 @@ from datetime import datetime
 from typing import Any, Final
 
 from bot.domain.audit_chain import AuditValue
-from bot.framework.events import ActionItemChanged
 from bot.i18n import Text
 from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.reply_json import serialize_text
@@ -24,13 +23,6 @@ from storage.audit_kinds import ActionItemAudit
 from storage.digests import pinned_card
 from storage.engine.outbox import JobType
 
-_STATUS_AUDIT_KINDS: Final = (
-    ActionItemAudit.ADDED,
-    ActionItemAudit.COMPLETED,
-    ActionItemAudit.CANCELLED,
-    ActionItemAudit.REOPENED,
-)
-"""The changes that affect how far a decision has been implemented."""
 LOSS_AUDIT_KINDS: Final = (ActionItemAudit.ASSIGNED, ActionItemAudit.COMPLETED, ActionItemAudit.CANCELLED)
 """The changes by which an assignee can lose an action item."""
 
@@ -79,9 +71,6 @@ def record_change(
         _notify_of_loss(ctx, item, kind, before, audit_seq, is_correction=ctx.is_undo or is_withdrawn)
     if kind == ActionItemAudit.EDITED:
         notify_of_edit(ctx, item, audit_seq)
-    if kind in _STATUS_AUDIT_KINDS and item.poll_id is not None:
-        assert item.poll_short_id is not None
-        ctx.emit_event(ActionItemChanged(item.group_id, item.poll_short_id))
     reschedule_reminders_and_refresh_card(ctx, item)
 
 

@@ -7,7 +7,7 @@ from functools import partial
 from bot.framework import hooks
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAct
 from bot.framework.calls import button_for
-from bot.framework.events import ActionItemChanged, PollEnded
+from bot.framework.events import PollEnded
 from bot.framework.feature import EntityLookup, Feature, handle_job, listen_for
 from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
@@ -18,7 +18,6 @@ from commands.governance.decisions import commands, jobs, listeners, notificatio
 from commands.governance.decisions.commands import ListDecisions
 from commands.governance.decisions.handlers import appeals, follow_up, outcomes
 from commands.governance.decisions.selectors import designations, entities
-from commands.governance.decisions.services import implementing
 from commands.governance.decisions.services.appealing import LAPSE_APPEALS_JOB
 from commands.governance.decisions.services.reviewing import NOTIFY_FACILITATORS_JOB
 from storage import action_items
@@ -47,7 +46,6 @@ feature = Feature[UnitOfWork](
                 commands.RequestMediation,
                 commands.ScheduleDecisionReview,
                 commands.SupersedeDecision,
-                commands.UpdateImplementationStatus,
                 commands.CancelOrKeepSuspendedActionItems,
             ),
             record_queries=decisions.RECORD_QUERIES,
@@ -56,7 +54,6 @@ feature = Feature[UnitOfWork](
     commands=collect_handlers(outcomes.router, appeals.router, follow_up.router),
     resources=resources.RESOURCES,
     jobs=(
-        handle_job(implementing.IMPLEMENTATION_UPDATE_REQUEST_JOB, jobs.request_quarterly_status_update),
         handle_job(LAPSE_APPEALS_JOB, jobs.lapse_unsupported_appeals),
         handle_job(NOTIFY_FACILITATORS_JOB, jobs.notify_facilitators),
     ),
@@ -83,7 +80,6 @@ feature = Feature[UnitOfWork](
         listen_for(ActionItemEnding, listeners.resume_appeal_period),
         listen_for(ActionItemReopening, listeners.restore_suspension),
         listen_for(PollEnded, listeners.record_decision_or_request_determination),
-        listen_for(ActionItemChanged, listeners.refresh_decision_after_action_item_change),
     ),
     hooks=(
         hooks.permission_grant_hook(permissions.is_mediation_granted_to_party),
@@ -96,10 +92,6 @@ feature = Feature[UnitOfWork](
         ),
         hooks.make_inbox_hook(notifications.list_review_inbox_items, precheck=(decisions.REVIEW_INBOX_QUERY,)),
         hooks.make_inbox_hook(
-            notifications.list_implementation_update_inbox_items,
-            precheck=(decisions.STATUS_REQUEST_INBOX_QUERY,),
-        ),
-        hooks.make_inbox_hook(
             notifications.list_suspended_action_item_inbox_items,
             precheck=(action_items.SUSPENDED_INBOX_QUERY,),
         ),
@@ -108,7 +100,7 @@ feature = Feature[UnitOfWork](
                 SummarySection.UPCOMING: summaries.list_deadline_digest_lines,
                 SummarySection.AGENDA_ITEMS: summaries.suggest_agenda_items,
                 SummarySection.REPORT_FIGURES: summaries.list_decision_count_report_lines,
-                SummarySection.IMPLEMENTATION: summaries.list_implementation_report_lines,
+                SummarySection.DECISIONS: summaries.list_report_lines,
             }
         ),
         hooks.minutes_lines_hook({DecisionAudit.DETERMINED: summaries.make_outcome_minutes_line}),
@@ -170,9 +162,6 @@ feature = Feature[UnitOfWork](
         DecisionAudit.MINORITY_VIEW_ADDED: OrdinaryAct(Text("Minority view added"), visibility=AuditVisibility.PUBLIC),
         DecisionAudit.REVIEW_SCHEDULED: OrdinaryAct(
             Text("Decision review scheduled"), visibility=AuditVisibility.PUBLIC
-        ),
-        DecisionAudit.PROGRESS_REPORTED: OrdinaryAct(
-            Text("Implementation status updated"), visibility=AuditVisibility.PUBLIC
         ),
     },
 )

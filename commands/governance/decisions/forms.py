@@ -1,4 +1,4 @@
-"""The forms that determine, dispute, supersede and follow up decisions."""
+"""The forms that determine, dispute and supersede decisions."""
 
 from __future__ import annotations
 
@@ -10,27 +10,19 @@ from typing import Any, Final
 from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.errors import CommandError
 from bot.framework.form_limits import MAX_FORM_FIELDS
-from bot.i18n import LazyText, Text, verbatim_text
+from bot.i18n import LazyText, Text
 from bot.i18n.catalog import translate_text
 from bot.parse.tokenizer import parse_short_id_with_item
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import join_with_overflow_count
 from commands.common.context import Context
 from commands.common.forms import pass_entity
-from commands.governance.decisions import permissions
 from commands.governance.decisions.domain.outcomes import APPEAL_RULING_LABELS, find_designation_by_name
-from commands.governance.decisions.domain.progress import (
-    IMPLEMENTATION_STATUS_LABELS,
-    MANUALLY_SETTABLE_STATUS_LABELS,
-    ImplementationStatus,
-)
 from commands.governance.decisions.selectors.designations import (
     get_allowed_outcomes,
     list_consensus_designations,
     list_pending_items,
 )
-from commands.governance.decisions.selectors.implementation import load_implementation_history
-from commands.governance.decisions.views import implementation
 from commands.polls.domain import item_lists
 from commands.polls.selectors import determination
 from commands.polls.views.determinations import format_consensus_level
@@ -207,45 +199,3 @@ def customize_mediation_form(ctx: Context, arguments: Mapping[str, Any], form: F
                 return field
 
     return form.map_fields(customize_field)
-
-
-def customize_status_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Adapt the status form: a menu for a single decision, or a field per status for a multipart one.
-
-    In a multipart decision's fields, users enter only the items that have changed.
-    """
-    decision: Decision | None = arguments.get("decision")
-    status_field = form.find_field("state")
-    if decision is None or status_field is None:
-        return form
-    history = load_implementation_history(ctx.tx, permissions.get_top_level_decision_to_implement(ctx, decision))
-    form = replace(form, draft_values=tuple({**dict(form.draft_values), "decision": decision.short_id}.items()))
-    note_fields = tuple(field for field in form.fields if field.name == "note")
-    if decision.item_number or not history.item_titles:
-        choices = tuple(Suggestion(status.value, label) for status, label in MANUALLY_SETTABLE_STATUS_LABELS.items())
-        value = next((status.value for status, _ in arguments.get("state", ())), "")
-        menu = replace(status_field, field_type=FieldType.SELECT, choices=choices, value=value, hint=None)
-        return replace(form, subtitle=verbatim_text(decision.poll.question), fields=(menu, *note_fields))
-    progress = history.compute_progress(ctx.now)
-    entered = dict(assignment.strip().partition("=")[::2] for assignment in status_field.value.split("|"))
-    fields = (
-        FormField(
-            f"state {status}=",
-            IMPLEMENTATION_STATUS_LABELS[status],
-            value=entered.get(status, ""),
-            hint=implementation.format_status_field_hint(history, progress, status),
-            error=None if index else status_field.error,
-            max_length=400,
-        )
-        for index, status in enumerate(
-            (
-                ImplementationStatus.IMPLEMENTED,
-                ImplementationStatus.IN_PROGRESS,
-                ImplementationStatus.REFERRED,
-                ImplementationStatus.DISCONTINUED,
-            )
-        )
-    )
-    return replace(
-        form, subtitle=verbatim_text(decision.poll.question), fields=(*fields, *note_fields), field_errors=()
-    )

@@ -1,21 +1,18 @@
-"""What happens to decisions when a poll ends, or when an action item or a mediation changes."""
+"""What happens to decisions when a poll ends, or when a mediation changes."""
 
 from __future__ import annotations
 
-from bot.framework.events import ActionItemChanged, PollEnded, PollEndReason
-from bot.parse.tokenizer import parse_short_id_with_item
+from bot.framework.events import PollEnded, PollEndReason
 from commands.action_items.domain import ActionItemAssigning, ActionItemEnding, ActionItemReopening
 from commands.common.context import Context
 from commands.governance.decisions import permissions
 from commands.governance.decisions.domain.outcomes import MAX_SUSPENSION
-from commands.governance.decisions.services import appealing, determining, implementing
+from commands.governance.decisions.services import appealing, determining
 from commands.polls.selectors import determination
 from commands.polls.selectors.outcome import get_outcome
 from storage.action_items import ActionItem
 from storage.audit_kinds import DecisionAudit
-from storage.decisions import decisions
 from storage.decisions.decisions import Decision
-from storage.integrations import webhooks
 from storage.polls import binding_polls, polls
 
 
@@ -38,16 +35,6 @@ def record_decision_or_request_determination(ctx: Context, event: PollEnded) -> 
         has_passed = event.end_reason is PollEndReason.PASSED
         if has_passed or get_outcome(ctx.tx, poll).is_adopted is False:  # A tie or a missed quorum decides nothing.
             determining.record_vote_result(ctx, poll, has_passed=has_passed)
-
-
-def refresh_decision_after_action_item_change(ctx: Context, event: ActionItemChanged) -> None:
-    """Reschedule status requests and check for webhook events after a decision's action item changes."""
-    parent = decisions.find_by_poll_number(
-        ctx.tx, event.group_id, parse_short_id_with_item(event.poll_short_id, "p")[0]
-    )
-    if parent is not None:
-        implementing.schedule_status_request(ctx, parent, is_answered=False)
-        webhooks.schedule_decision_change_check(ctx.tx, parent.group_id, parent.short_id, ctx.now)
 
 
 def require_neutral_new_mediators(ctx: Context, event: ActionItemAssigning) -> None:

@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator, Sequence
-from datetime import datetime
+from collections.abc import Sequence
 from typing import Final
 
-from bot.dates.days import to_month_index
-from bot.dates.timezones import local_to_utc, to_local_date
 from bot.domain.schemas import PAGE_SIZE, CursorPage
 from bot.errors import not_found_error
 from bot.framework.permissions import list_unavailable_actions, make_button_filter
@@ -16,21 +12,14 @@ from bot.framework.resources import Mutation, Query, WebhookEventType, make_acti
 from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
 from commands.governance.decisions import commands, permissions, schemas
-from commands.governance.decisions.domain.progress import (
-    IMPLEMENTATION_STATUS_LABELS,
-    ImplementationHistory,
-    ImplementationProgress,
-    filter_history,
-)
 from commands.governance.decisions.schemas import DecisionFilters, DecisionListItem
-from commands.governance.decisions.selectors import available_buttons, entities, implementation
+from commands.governance.decisions.selectors import available_buttons, entities
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.schemas import OpenPollSummary
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
 from commands.polls.selectors.read_models import summarize_open_polls
 from commands.polls.selectors.records import list_open_records
 from storage import disclosures
-from storage.action_items import ActionItem
 from storage.decisions import appeals, decisions
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import Decision
@@ -75,20 +64,18 @@ def list_pending_decisions(ctx: Context, command: commands.ListDecisions) -> Cur
 
 
 def get_decision(ctx: Context, command: commands.ShowDecision) -> schemas.Decision:
-    """Get a decision, with its challenges, appeals, minority views and implementation."""
+    """Get a decision, with its challenges, appeals and minority views."""
     return _make_decision(ctx, command.decision, command.decision.poll)
 
 
 def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Decision:
     tx = ctx.tx
-    parent = entities.find_parent_decision(tx, decision)
-    history = filter_history(implementation.load_implementation_history(tx, parent), decision) if parent else None
-    progress = history.compute_progress(ctx.now) if history else None
     [disputes] = _list_disputes(ctx, [decision])
     buttons, manage_buttons = available_buttons.list_decision_buttons(ctx, poll, decision)
     buttons += available_buttons.list_minority_view_buttons(
         ctx, decision, [view.author.id for view in disputes.minority_views]
     )
+    buttons += available_buttons.list_add_action_buttons(ctx, decision)
     actions = [
         make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), (*buttons, *manage_buttons))
     ]
@@ -97,7 +84,7 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
     row = closed.get_ended_poll(tx, decision.poll_id)
     outcome = get_outcome(tx, row, public=ctx.is_outsider)
     return schemas.Decision(
-        **dict(entities.make_list_item(ctx, outcome, decision, progress)),
+        **dict(entities.make_list_item(ctx, outcome, decision)),
         review_at=decision.review_at,
         challenge_until=permissions.find_challenge_deadline(decision),
         appeal_until=permissions.find_appeal_deadline(tx, decision),
@@ -105,7 +92,6 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
         superseded_by_id=f"D-{decision.replaced_by_number}" if decision.replaced_by_number else None,
         appeals=disputes.appeals,
         minority_views=disputes.minority_views,
-        progress=_make_progress(ctx, decision, history, progress) if history and progress else None,
         actions=actions,
     )
 
@@ -166,81 +152,9 @@ def _list_disputes(ctx: Context, rows: Sequence[Decision]) -> list[schemas.Dispu
 
 def _make_list_items(ctx: Context, rows: Sequence[EndedPoll]) -> list[DecisionListItem]:
     listed = [(row, row.decision) for row in rows if row.decision]
-    histories = implementation.load_implementation_histories(
-        ctx.tx, [entry for _, entry in listed if not entry.item_number]
-    )
-    progress = {key: history.compute_progress(ctx.now) for key, history in histories.items()}
     outcomes = list_outcomes(ctx.tx, rows, public=ctx.is_outsider)
     jurisdictions = disclosures.count_jurisdictions(ctx.tx, [row.poll.id for row in rows])
-    return [
-        entities.make_list_item(ctx, outcomes[row.poll.id], decision, progress.get(decision.id), jurisdictions)
-        for row, decision in listed
-    ]
-
-
-def _make_progress(
-    ctx: Context,
-    decision: Decision,
-    history: ImplementationHistory,
-    progress: ImplementationProgress,
-) -> schemas.Progress | None:
-    if (summary := entities.summarize_progress(ctx, progress)) is None:
-        return None
-    by_item = progress.progress_by_item
-    overdue = {number for number, _ in progress.overdue_action_items}
-    items = [
-        schemas.ItemProgress(
-            number=number,
-            title=ctx.localize(verbatim_text(history.item_titles[number])),
-            status=item.status,
-            status_label=ctx.localize(IMPLEMENTATION_STATUS_LABELS[item.status]),
-            is_overdue=number in overdue,
-            note=ctx.localize_optional(item.note),
-            updated_at=item.updated_at,
-            follow_ups=_make_follow_ups(ctx, item.open_action_items if item.status.is_open else ()),
-        )
-        for number, item in by_item.items()
-        if len(by_item) > 1
-    ]
-    return schemas.Progress(
-        **dict(summary),
-        note=ctx.localize_optional(
-            by_item[decision.item_number].note if decision.item_number else progress.latest_note
-        ),
-        updated_at=progress.updated_at,
-        items=items,
-        quarters=[*_iter_quarters(history, progress, ctx.group.timezone)] if items else [],
-    )
-
-
-def _iter_quarters(
-    history: ImplementationHistory, progress: ImplementationProgress, timezone: str
-) -> Iterator[schemas.QuarterProgress]:
-    """Yield each calendar quarter from the first event until now, or until the work ended."""
-    last = progress.as_of if progress.has_unfinished_items else history.events[-1].created_at
-    days = (to_local_date(instant, timezone) for instant in (history.events[0].created_at, last))
-    first_quarter, last_quarter = (to_month_index(day) // 3 for day in days)
-    for quarter in range(first_quarter, last_quarter + 1):
-        year, month = divmod(3 * (quarter + 1), 12)
-        end = local_to_utc(datetime(year, month + 1, 1), timezone) - datetime.resolution  # noqa: DTZ001
-        items = history.compute_progress(min(end, progress.as_of)).progress_by_item.values()
-        yield schemas.QuarterProgress(
-            year=quarter // 4, quarter=quarter % 4 + 1, counts=Counter(item.status for item in items)
-        )
-
-
-def _make_follow_ups(ctx: Context, items: Sequence[ActionItem]) -> list[schemas.FollowUp]:
-    return [
-        schemas.FollowUp(
-            id=item.short_id,
-            text=ctx.localize(verbatim_text(item.text)),
-            assignee_names=ctx.localize(Text("{names}", names=item.assignee_label)),
-            due_at=item.due_at,
-            due_timezone=item.due_timezone if item.due_day else None,
-            is_overdue=item.is_overdue(ctx.now),
-        )
-        for item in items
-    ]
+    return [entities.make_list_item(ctx, outcomes[row.poll.id], decision, jurisdictions) for row, decision in listed]
 
 
 _DECISION: Final = "decisions/{decision}"
@@ -256,12 +170,6 @@ RESOURCES = (
     Mutation(f"{_DECISION}/appeal", commands.AppealOutcome, returns=_DECISION),
     Mutation(f"{_DECISION}/minority-views", commands.AddMinorityView, returns=_DECISION),
     Mutation(f"{_DECISION}/minority-views/delete", commands.DeleteMinorityView, returns=_DECISION),
-    Mutation(
-        f"{_DECISION}/status",
-        commands.UpdateImplementationStatus,
-        returns=_DECISION,
-        body=schemas.UpdateImplementationStatusRequest,
-    ),
     Mutation(f"{_DECISION}/supersede", commands.SupersedeDecision, returns=_DECISION),
     WebhookEventType(
         "decision.created",
@@ -271,10 +179,9 @@ RESOURCES = (
     ),
     WebhookEventType(
         "decision.updated",
-        "A decision was challenged, changed, set aside or superseded, or its implementation progressed.",
+        "A decision was challenged, changed, set aside or superseded.",
         DecisionListItem,
     ),
-    WebhookEventType("decision.implemented", "A decision has been implemented in full.", DecisionListItem),
     Mutation(f"{_DECISION}/appeal/decide", commands.DecideAppeal, returns=_DECISION),
     Mutation(f"{_DECISION}/appeal/support", commands.SupportAppeal, returns=_DECISION),
     Mutation(f"{_DECISION}/challenge/respond", commands.RespondToChallenge, returns=_DECISION),

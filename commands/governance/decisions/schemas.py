@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Annotated, ClassVar, Literal
-
-from pydantic import AwareDatetime, Field
+from pydantic import AwareDatetime
 
 from bot.domain.schemas import (
     Action,
@@ -15,31 +12,12 @@ from bot.domain.schemas import (
     FilterText,
     Listable,
     PersonRef,
-    RequestBody,
     Schema,
     SinglePage,
-)
-from commands.governance.decisions.domain.progress import (
-    REMAINING_ITEMS_MARKER,
-    STATUS_UNCHANGED_KEYWORD,
-    ImplementationStatus,
 )
 from commands.polls.schemas import Outcome
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import DecisionStatus
-
-SettableStatus = Literal["implemented", "in-progress", "referred", "discontinued", "not-started"]
-
-
-class ImplementationSummary(Schema):
-    """How far a decision has been implemented."""
-
-    status: ImplementationStatus
-    status_label: str
-    is_overdue: bool
-    """Whether one of its action items is overdue."""
-    summary: str
-    """The status in words, with the number of items in each status."""
 
 
 class DecisionListItem(Listable):
@@ -52,15 +30,12 @@ class DecisionListItem(Listable):
     state_label: str
     outcome: Outcome
     decided_at: AwareDatetime
-    implementation: ImplementationSummary | None
-    """Null unless it is in force and has a status update or an action item."""
     jurisdiction_summary: str | None
     """In how many jurisdictions members report a conflict with the law. Null if none has been assessed."""
 
     def to_feed_entry(self) -> FeedEntry:
         """Summarise it for feeds."""
-        progress = self.implementation.summary if self.implementation else ""
-        status = f"{self.outcome.label}. {self.outcome.full_explanation} {progress}".strip()
+        status = f"{self.outcome.label}. {self.outcome.full_explanation}"
         status = f"{status} {self.jurisdiction_summary or ''}".strip()
         return FeedEntry(self.id, self.question, status, self.decided_at)
 
@@ -72,7 +47,6 @@ class DecisionListItem(Listable):
         "explanation",
         "decided_at",
         "poll_id",
-        "implementation",
         "jurisdictions",
         "summary",
     )
@@ -87,7 +61,6 @@ class DecisionListItem(Listable):
             self.outcome.full_explanation,
             self.decided_at,
             self.poll_id,
-            self.implementation.summary if self.implementation else None,
             self.jurisdiction_summary,
             self.outcome.summary,
         )
@@ -140,50 +113,6 @@ class DisputedItems(SinglePage[Disputes]):
     """The decisions on the items of a multipart poll that have a challenge or a minority view."""
 
 
-class FollowUp(Schema):
-    """An open action item of a decision."""
-
-    id: str
-    text: str
-    assignee_names: str
-    due_at: AwareDatetime | None
-    due_timezone: str | None
-    """If it is due on a day, the time zone in which `due_at` ends that day. Otherwise null."""
-    is_overdue: bool
-
-
-class ItemProgress(Schema):
-    """The implementation of one item of a multipart decision."""
-
-    number: str
-    title: str
-    status: ImplementationStatus
-    status_label: str
-    is_overdue: bool
-    note: str | None
-    updated_at: AwareDatetime | None
-    follow_ups: list[FollowUp]
-
-
-class QuarterProgress(Schema):
-    """The number of a decision's items in each status at the end of a quarter."""
-
-    year: int
-    quarter: int
-    counts: dict[ImplementationStatus, int]
-
-
-class Progress(ImplementationSummary):
-    """The implementation of a decision in detail."""
-
-    note: str | None
-    """The note of the latest status update."""
-    updated_at: AwareDatetime | None
-    items: list[ItemProgress]
-    """Empty unless several items were adopted. So is `quarters`."""
-    quarters: list[QuarterProgress]
-
-
 class Decision(DecisionListItem):
     """A decision. Its votes and objections belong to its poll."""
 
@@ -198,34 +127,4 @@ class Decision(DecisionListItem):
     appeals: list[Appeal]
     """Oldest first."""
     minority_views: list[MinorityView]
-    progress: Progress | None
-    """Null without a status update or an action item. It is kept when the decision is no longer in force."""
     actions: list[Action]
-
-
-class ItemStatusUpdate(Schema):
-    """The new implementation status of one item of a decision."""
-
-    model_config = RequestBody.model_config
-
-    number: Annotated[str, Field(max_length=20, pattern=r"^[0-9]+(\.[0-9]+)*$", examples=["1"])]
-    state: SettableStatus
-
-
-class UpdateImplementationStatusRequest(RequestBody):
-    """Update the implementation status of a decision."""
-
-    field_names: ClassVar[Mapping[str, str]] = {"state": "items"}
-
-    state: Literal[SettableStatus, "unchanged"]
-    """The status of the decision or, with `items`, of its other open items."""
-    items: Annotated[list[ItemStatusUpdate], Field(max_length=100)] | None = None
-    note: Annotated[str, Field(max_length=1000)] | None = None
-    """A note on progress."""
-
-    def to_arguments(self, current: Schema | None) -> dict[str, str]:
-        """Return the arguments of `decision status`."""
-        clauses = [f"{item.state} = {item.number}" for item in self.items or ()]
-        if self.state != "unchanged":
-            clauses.append(f"{self.state} = {REMAINING_ITEMS_MARKER}" if clauses else self.state)
-        return {"state": "|".join(clauses) or STATUS_UNCHANGED_KEYWORD, "note": self.note or ""}

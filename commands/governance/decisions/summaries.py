@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable
 from datetime import datetime
 
@@ -10,20 +9,9 @@ from bot.contracts.calendar_event import CalendarEvent
 from bot.framework.summaries import DecisionSummary, MinutesLine, SummaryContext, SummaryItem
 from bot.i18n import ShortDateTime, Text
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
-from bot.rendering.phrases import with_label
 from commands.common.context import Context
-from commands.governance.decisions.domain.progress import (
-    WHOLE_DECISION_ITEM_NUMBER,
-    ImplementationHistory,
-    ImplementationProgress,
-    ImplementationStatus,
-)
 from commands.governance.decisions.selectors import entities
-from commands.governance.decisions.selectors.implementation import (
-    load_implementation_histories,
-    load_implementation_history,
-)
-from commands.governance.decisions.views import cards, implementation
+from commands.governance.decisions.views import cards
 from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
 from commands.polls.summaries import minutes
@@ -103,78 +91,39 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
             )
 
 
-_ReportedDecision = tuple[Decision, PollOutcome, ImplementationHistory, ImplementationProgress]
-
-
-def _list_decisions_in_period(context: SummaryContext[UnitOfWork]) -> list[_ReportedDecision]:
+def _list_decisions_in_period(context: SummaryContext[UnitOfWork]) -> list[tuple[Decision, PollOutcome]]:
     """List the decisions of a report, which needs them for two of its sections."""
-    return context.tx.read_once((_list_decisions_in_period, context), lambda: [*_iter_decisions_in_period(context)])
+
+    def read() -> list[tuple[Decision, PollOutcome]]:
+        tx = context.tx
+        rows = closed.list_decided_between(tx, context.group.id, context.since, context.until, context.visible_since)
+        outcomes = list_outcomes(tx, rows, public=context.is_for_outsider)
+        return [(row.decision, outcomes[row.poll.id]) for row in rows if row.decision]
+
+    return context.tx.read_once((_list_decisions_in_period, context), read)
 
 
-def _iter_decisions_in_period(context: SummaryContext[UnitOfWork]) -> Iterable[_ReportedDecision]:
-    """Yield the period's decisions and earlier ones still worked on, with their progress at its end."""
-    tx = context.tx
-    rows = closed.list_decided_between(tx, context.group.id, context.since, context.until, context.visible_since)
-    histories = load_implementation_histories(tx, [row.decision for row in rows if row.decision])
-    outcomes = list_outcomes(tx, rows, public=context.is_for_outsider)
-    for row in rows:
-        assert row.decision is not None
-        history = histories[row.decision.id]
-        progress = history.compute_progress(context.until)
-        if not row.decision.is_in_force and row.decision.changed_at <= context.until:
-            # A decision that was superseded or set aside is not implemented.
-            progress = ImplementationProgress(context.until, {})
-        has_changed = any(context.since < event.created_at <= context.until for event in history.events)
-        is_worked_on = progress.has_recorded_activity and (has_changed or progress.has_unfinished_items)
-        if row.decision.decided_at > context.since or is_worked_on:
-            yield row.decision, outcomes[row.poll.id], history, progress
-
-
-def list_implementation_report_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield a report line with the outcome and status of each decision made or worked on in the period."""
-    for decision, outcome, _, progress in _list_decisions_in_period(context):
-        status = implementation.format_brief_progress(progress)
-        text = (
-            Text("{word} {text}", word=outcome.label_as_sentence, text=status) if status else outcome.label_as_sentence
-        )
+def list_report_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+    """Yield a report line with the outcome of each decision made in the period."""
+    for decision, outcome in _list_decisions_in_period(context):
+        text = outcome.label_as_sentence
         yield SummaryItem(
             decision.decided_at, text, title=decision.poll.question, agenda_short_ids=(decision.short_id,)
         )
 
 
 def list_decision_count_report_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield report lines that count decisions by implementation status.
-
-    There is a line for the period's decisions and, where applicable, one for earlier decisions that are
-    still worked on and one for the items of multipart decisions. Outcomes that were set aside on appeal are
-    not counted.
-    """
-    rows = [row for row in _list_decisions_in_period(context) if row[1].is_adopted is not None]
-    new = [(history, progress) for decision, _, history, progress in rows if decision.decided_at > context.since]
-    in_force = [progress for _, progress in new if progress.progress_by_item]
-    not_adopted = sum(not history.adopted_item_numbers for history, _ in new)
+    """Yield the report line that counts the period's decisions, except those that were set aside on appeal."""
+    counted = [decision for decision, outcome in _list_decisions_in_period(context) if outcome.is_adopted is not None]
+    adopted = [decision for decision in counted if decision.is_adopted]
+    superseded = sum(not decision.is_in_force and decision.changed_at <= context.until for decision in adopted)
     yield SummaryItem(
-        context.since,
-        implementation.format_decision_totals(len(new), in_force, not_adopted, len(new) - len(in_force) - not_adopted),
+        context.since, cards.format_decision_totals(len(counted), len(counted) - len(adopted), superseded)
     )
-    if earlier := [progress for decision, _, _, progress in rows if decision.decided_at <= context.since]:
-        yield SummaryItem(
-            context.since,
-            with_label(Text("Earlier decisions:"), implementation.format_progress_across_decisions(earlier)),
-        )
-    if multipart := [
-        progress for _, _, history, progress in rows if history.item_titles and progress.has_recorded_activity
-    ]:
-        statuses = Counter(item.status for progress in multipart for item in progress.progress_by_item.values())
-        overdue = sum(len({number for number, _ in progress.overdue_action_items}) for progress in multipart)
-        yield SummaryItem(
-            context.since,
-            with_label(Text("Individual items:"), implementation.format_status_counts(statuses, overdue)),
-        )
 
 
 def find_decision_summary(ctx: Context, short_id: str) -> DecisionSummary | None:
-    """Return a decision's public outcome and implementation status, for use by integrations.
+    """Return a decision's public outcome, for use by integrations.
 
     Returns:
         None if there is no such decision, as is the case while some of its items have no outcome.
@@ -185,19 +134,9 @@ def find_decision_summary(ctx: Context, short_id: str) -> DecisionSummary | None
         return None
     row = closed.get_ended_poll(tx, decision.poll_id)
     outcome = get_outcome(tx, row, public=True)
-    progress = load_implementation_history(tx, decision).compute_progress(ctx.now)
     return DecisionSummary(
-        list_item=cards.make_list_item(
-            decision, outcome, implementation.format_brief_progress(progress) if decision.is_in_force else None
-        ),
-        model=entities.make_list_item(ctx, get_outcome(tx, row, public=ctx.is_outsider), decision, progress),
+        list_item=cards.make_list_item(decision, outcome),
+        model=entities.make_list_item(ctx, get_outcome(tx, row, public=ctx.is_outsider), decision),
         proposed_at=decision.poll.began_at,
         is_adopted=outcome.is_adopted,
-        implementation_status=progress.status.value if progress.progress_by_item else "",
-        is_done=progress.status is ImplementationStatus.IMPLEMENTED,
-        implementation_statuses_by_item={
-            number: item.status.value
-            for number, item in progress.progress_by_item.items()
-            if number != WHOLE_DECISION_ITEM_NUMBER
-        },
     )

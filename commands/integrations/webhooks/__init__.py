@@ -1,1 +1,1 @@
-"""Outgoing webhooks, which tell other tools when a decision is made, changed or implemented."""
+"""Outgoing webhooks, which tell other tools when a decision is made or changed."""

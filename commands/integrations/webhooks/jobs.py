@@ -35,14 +35,8 @@ def enqueue_decision_events(ctx: Context, subject: str) -> None:
         has_news = sent.state_hash != digest if sent else is_new or is_public
         if not has_news:
             continue
-        is_implemented = summary.is_done and not (sent and sent.is_implemented)
-        if is_new:
-            kind = notifications.DECISION_CREATED_EVENT_TYPE
-        elif is_implemented:
-            kind = notifications.DECISION_IMPLEMENTED_EVENT_TYPE
-        else:
-            kind = notifications.DECISION_UPDATED_EVENT_TYPE
-        webhooks.save_sent_decision(tx, webhook.key, short_id, digest, is_done=summary.is_done)
+        kind = notifications.DECISION_CREATED_EVENT_TYPE if is_new else notifications.DECISION_UPDATED_EVENT_TYPE
+        webhooks.save_sent_decision(tx, webhook.key, short_id, digest)
         outbox.enqueue_message(
             tx,
             notifications.DECISION_EVENT_MESSAGE,

@@ -43,7 +43,6 @@ TEST_EVENT_MESSAGE: Final = "webhook test"
 """The message kind of a test event. Its subject is a timestamp."""
 DECISION_CREATED_EVENT_TYPE: Final = "decision.created"
 DECISION_UPDATED_EVENT_TYPE: Final = "decision.updated"
-DECISION_IMPLEMENTED_EVENT_TYPE: Final = "decision.implemented"
 TEST_EVENT_TYPE: Final = "webhook.test"
 
 
@@ -77,13 +76,8 @@ def describe_decision(decision: DecisionSummary, group: GroupProfile) -> str:
 
 
 def hash_decision_state(decision: DecisionSummary, group: GroupProfile) -> str:
-    """Return a digest that changes with a decision's outcome or implementation."""
-    state = (
-        describe_decision(decision, group),
-        decision.is_adopted,
-        decision.implementation_status,
-        dict(decision.implementation_statuses_by_item),
-    )
+    """Return a digest that changes with a decision's outcome."""
+    state = describe_decision(decision, group), decision.is_adopted
     return sha256(json.dumps(state).encode()).hexdigest()
 
 

@@ -38,8 +38,8 @@ def get_report(ctx: Context, command: commands.ShowReport, filters: schemas.Repo
     context = _make_context(ctx, period)
     done, on_time = reports.count_completed_action_items(*selectors.get_query_args(context))
     decisions = [
-        (item.timestamp > context.since, _make_line(ctx, " ".join(item.agenda_short_ids), item.title, item.text))
-        for item in context.registry.list_summary_items(SummarySection.IMPLEMENTATION, context)
+        _make_line(ctx, " ".join(item.agenda_short_ids), item.title, item.text)
+        for item in context.registry.list_summary_items(SummarySection.DECISIONS, context)
     ]
     periods = dict.fromkeys((period, _get_recent_period(ctx), *selectors.list_periods(ctx)))
     return schemas.Report(
@@ -51,8 +51,7 @@ def get_report(ctx: Context, command: commands.ShowReport, filters: schemas.Repo
         objections=selectors.count_objections(context),
         action_items=schemas.ActionItemCounts(done=done, on_time=on_time),
         balance=None if ctx.is_outsider else _make_balance(ctx, context, index),
-        decisions=[line for is_new, line in decisions if is_new],
-        earlier_decisions=[line for is_new, line in decisions if not is_new],
+        decisions=decisions,
         public_comment_periods=[
             _make_line(ctx, poll.short_id, poll.question, views.format_consultation_result(poll))
             for poll in selectors.list_public_comment_summaries(context)

@@ -139,8 +139,6 @@ class Report(Tabular):
     balance: Balance | None
     """Null for viewers outside the group."""
     decisions: list[ReportLine]
-    earlier_decisions: list[ReportLine]
-    """Those that were still being implemented."""
     public_comment_periods: list[ReportLine]
     labels: list[LabelProgress]
     administrative_actions: list[AdministrativeAction] | None

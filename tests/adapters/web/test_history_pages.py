@@ -64,18 +64,18 @@ async def test_decision_page_shows_its_poll_and_is_cited_by_its_own_id(site: Sit
     await ana.send("/poll cancel P-1")
     await adopt_proposal(site, "Publish <b>maps</b>?")
     await ben.send('/decision minority D-1 "Too <i>soon</i>"')
-    await ana.send('/decision status D-1 in-progress note:"Half of them are online."')
+    await ana.send('/action "Put them online" D-1')
     for client in (amina, site.make_client()):
         for path in ("D-1", "D-1?poll=P-1", "P-2"):
             page = await client.get(f"/harmattan/{path}")
-            for text in ("Publish <b>maps</b>?", "Too <i>soon</i>", "In progress Half of them are online."):
+            for text in ("Publish <b>maps</b>?", "Too <i>soon</i>", "Open action items", "Put them online"):
                 assert text in page.visible_text
             assert re.search(rf'citation_public_url" content="[^"]+/{path[:3]}"', page.text)
             assert ("Add minority view" in page.text) is (client is amina)
-        assert "In progress" in (await client.get("/harmattan/decisions?search=maps")).visible_text
+        assert "Publish <b>maps</b>?" in (await client.get("/harmattan/decisions?search=maps")).visible_text
         assert "No decisions match" in (await client.get("/harmattan/decisions?state=superseded")).visible_text
     document = json.loads((await site.make_client().get("/harmattan/D-1.json")).text)
-    assert (document["decision"]["progress"]["status"], document["poll"]["id"]) == ("in-progress", "P-2")
+    assert (document["decision"]["state"], document["poll"]["id"]) == ("in_force", "P-2")
 
 
 async def test_decision_page_shows_challenges_and_responses(world: World) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
-from tests.support.scenarios.web_members import add_web_member, create_web_group, join_by_email
+from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, get_email_text
 
 
@@ -81,28 +81,6 @@ async def test_disposition_of_comments_is_published(site: Site) -> None:
         assert not re.search(r"pills|\bdan\b", page.text), path
     await ben.send("/poll P-1")
     assert "We halved them." in (await ben.click("Disposition of comments")).text
-
-
-async def test_facilitator_updates_status_on_the_web(site: Site) -> None:
-    world, browser = site.world, site.make_client()
-    ana, ben = world.get_actors("ana", "ben")
-    await create_web_group(site)
-    await join_by_email(site, browser)
-    await ana.send('/member role "Amina Diallo" facilitator')
-    await ana.send("/member add @ben government")
-    await ana.send('/poll "Adopt the review" items:"Data | Users | Staff" closes:"in 4 days"')
-    await ana.send("/vote yes")
-    await ben.send("/vote yes")
-    await world.advance(days=5)
-    await ana.send('/action "Ask them" @ben due:tomorrow decision:D-1.2')
-    await world.advance(days=2)
-
-    form = await browser.click("Update status", await browser.get("/harmattan/D-1"))
-    await browser.click("Save", form, **{"f-state implemented=": "1", "f-note": "It is online."})
-    page = await site.make_client().get("/harmattan/D-1")
-    assert "1 Data It is online. Implemented 10 Dec 2026 2 Users Ask them · ben · due" in page.visible_text
-    assert "In progress Overdue" in page.visible_text
-    assert "Update status" not in page.visible_text
 
 
 async def test_first_weekly_email_of_year_links_to_annual_report(site: Site) -> None:

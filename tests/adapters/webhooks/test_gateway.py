@@ -45,7 +45,7 @@ async def test_decision_lifecycle_sends_signed_events(
     added = await ana.send(f"/webhook add {receiver.url}")
     (secret,) = re.findall(r"whsec_\S+", added.text)
     assert "Decisions will now be sent to 127.0.0.1" in added.get_post()
-    await ana.send("/decision status D-1 implemented")
+    await ben.send('/decision minority D-1 "Too soon"')
     assert not receiver.received, "the public does not know it, and it fell before the receiver came"
 
     await adopt_proposal(people, "Green tea?", "P-2")
@@ -67,24 +67,17 @@ async def test_decision_lifecycle_sends_signed_events(
     schema = document["webhooks"][event["type"]]["post"]["requestBody"]["content"]["application/json"]["schema"]
     jsonschema_rs.validate({**schema, "components": document["components"]}, event)
 
-    for line in (
-        '/decision review D-2 "in 30 days"',
-        "/decision status D-2 in-progress",
-        "/decision status D-2 implemented",
-    ):
-        await ana.send(line)
+    await ben.send('/decision minority D-2 "Too soon"')
     await adopt_proposal(people, "Black tea?", "P-3")
     await ana.send("/decision supersede D-2 D-3")
     assert [(item["type"], item["data"]["id"]) for item in receiver.take_payloads()] == [
-        ("decision.updated", "D-2"),
-        ("decision.implemented", "D-2"),
         ("decision.created", "D-3"),
         ("decision.updated", "D-2"),
     ]
     texts = [added.get_post(), *[(await ben.send(line)).text for line in ("/webhook", "/audit show")]]
     assert not any("s3cret" in text or secret in text for text in texts)
     await ana.send("/webhook remove 127.0.0.1")
-    await ana.send("/decision status D-3 implemented")
+    await adopt_proposal(people, "White tea?", "P-4")
     assert not receiver.received
 
 
@@ -101,55 +94,12 @@ async def test_rejection_is_sent_as_the_guide_says(webhook_site: Site, receiver:
     assert "passed or rejected" in json.dumps(document["webhooks"]["decision.created"])
 
 
-async def test_a_partly_implemented_decision_is_not_reported_as_carried_out(
-    webhook_site: Site, receiver: WebhookReceiver
-) -> None:
+async def test_text_of_an_event_mentions_nobody(webhook_site: Site, receiver: WebhookReceiver) -> None:
     ana, *_ = people = await create_group(webhook_site.world)
     await ana.send(f"/webhook add {receiver.url}")
-    await ana.send('/poll "Tell <!channel> and @everyone?" items:"Purpose | Scope"')
-    for person in people:
-        await person.send("/vote P-1 yes")
-    await webhook_site.world.advance(days=8)
-    await ana.send('/decision status D-1 "implemented = 1 | discontinued = 2"')
-    _, changed = receiver.take_payloads()
-    assert (changed["type"], changed["data"]["implementation"]["status"]) == (
-        "decision.updated",
-        "partly-implemented",
-    )
-    assert changed["text"].startswith("Tea: D-1 Tell ‹!channel› and @\u200beveryone?")
-
-
-async def test_multipart_decision_sends_one_event_per_change(webhook_site: Site, receiver: WebhookReceiver) -> None:
-    ana, *_ = people = await create_group(webhook_site.world)
-    await ana.send(f"/webhook add {receiver.url}")
-    await ana.send('/poll "Adopt the report?" items:"Purpose | Scope | Fees"')
-    for person in people:
-        await person.send("/vote P-1 yes")
-    await webhook_site.world.advance(days=8)
-    for line in ('/decision status D-1 "done = 1, 2"', "/decision status D-1.3 implemented"):
-        await ana.send(line)
-    created, changed, implemented = receiver.take_payloads()
-    assert (created["type"], changed["type"], implemented["type"]) == (
-        "decision.created",
-        "decision.updated",
-        "decision.implemented",
-    )
-    assert changed["data"]["implementation"]["status"] == "in-progress"
-
-
-async def test_action_item_and_undo_send_progress_events(webhook_site: Site, receiver: WebhookReceiver) -> None:
-    ana, *_ = people = await create_group(webhook_site.world)
-    await ana.send(f"/webhook add {receiver.url}")
-    await adopt_proposal(people, "Green tea?", "P-1")
-    for line in ('/action add "Buy tea" poll:P-1', "/action done A-1"):
-        await ana.send(line)
-    assert receiver.take_payloads()[-1]["data"]["implementation"]["status"] == "in-progress"
-    await ana.send("/decision status D-1 implemented")
-    await ana.click("Undo")
-    assert [event["data"]["implementation"]["status"] for event in receiver.take_payloads()] == [
-        "implemented",
-        "in-progress",
-    ]
+    await adopt_proposal(people, "Tell <!channel> and @everyone?", "P-1")
+    (event,) = receiver.take_payloads()
+    assert event["text"].startswith("Tea: D-1 Tell ‹!channel› and @\u200beveryone?")
 
 
 async def test_failed_delivery_is_retried_with_same_id_and_reported(

@@ -34,14 +34,3 @@ async def run_query(actor: Actor, path: str, **arguments: str) -> dict[str, Any]
     model = models[path]
     assert model is not None
     return model.model_dump(mode="json")
-
-
-# The quarterly updates from 2022 to 2024 on ICANN's review of competition, consumer trust and consumer
-# choice.
-RECOMMENDATIONS = (1, 6, 7, 8, 11, 13, 16, 17, 18, 20, 21, 22, 23, 24, 26, 30, 31)
-UPDATES = (
-    *("implemented = 16, 17, 18 | in progress = 21, 23, 24, 30 | not started = others",) * 2,
-    "implemented = 16, 17, 18 | in progress = 20, 21, 23, 24, 30 | not started = others",
-    "implemented = 16, 17, 18, 31 | in progress = 1, 6, 7, 8, 11, 13, 20, 21, 23, 24, 30 | not started = others",
-    *("implemented = 16, 17, 18, 30, 31 | in progress = 1, 6, 7, 8, 11, 13, 20, 21, 22, 23, 24, 26",) * 7,
-)

@@ -1,11 +1,8 @@
-"""Handlers for what follows a decision: status updates, minority views, reviews and superseding it."""
+"""Handlers for what follows a decision: minority views, reviews and superseding it."""
 
 from __future__ import annotations
 
-from functools import partial
-
 from bot.contracts.interactions import Reply
-from bot.framework.calls import button_for
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change
 from bot.i18n import Plural, ShortDay, Text
@@ -16,45 +13,15 @@ from commands.governance.decisions.commands import (
     CancelOrKeepSuspendedActionItems,
     DeleteMinorityView,
     ScheduleDecisionReview,
-    ShowDecision,
     SupersedeDecision,
     SuspendedActionItemChoice,
-    UpdateImplementationStatus,
 )
 from commands.governance.decisions.selectors.entities import has_own_minority_view
-from commands.governance.decisions.selectors.implementation import load_implementation_history
-from commands.governance.decisions.services import implementing, reviewing
-from commands.governance.decisions.services.implementing import StatusUpdate
+from commands.governance.decisions.services import reviewing
 from commands.governance.decisions.services.reviewing import DeletedMinorityView
-from commands.governance.decisions.views import implementation
-from storage.decisions import decisions
 from storage.decisions.decisions import Decision
 
 router = CommandRouter(Decision)
-
-
-def undo_status_update(ctx: Context, saved: StatusUpdate) -> Reply:
-    """Restore the statuses from before an update, unless the decision or its progress has since changed."""
-    parent = decisions.find_by_key(ctx.tx, saved.decision_key)
-    assert parent is not None, "a decision is never deleted"
-    history = load_implementation_history(ctx.tx, parent)
-    progress = implementing.restore_statuses(ctx, parent, history, saved)
-    return Reply.from_text(implementation.format_status(parent, history, progress))
-
-
-@router.command(
-    guards={"decision": permissions.get_top_level_decision_to_implement},
-    customize_form=forms.customize_status_form,
-    undo=undo_status_update,
-)
-def update_implementation_status(ctx: Context, command: UpdateImplementationStatus) -> Reply:
-    """Record a facilitator's status update for a decision or some of its items, and offer to undo it."""
-    parent = permissions.get_top_level_decision_to_implement(ctx, command.decision)
-    history = load_implementation_history(ctx.tx, parent)
-    saved, progress = implementing.update_statuses(ctx, command, parent, history)
-    undo = make_undo_buttons(ctx, UpdateImplementationStatus, saved) if saved.old_statuses else ()
-    details = button_for(Text("Details"), partial(ShowDecision, decision=parent), parent.group_id)
-    return Reply.from_text(implementation.format_status(parent, history, progress), *undo, details)
 
 
 @router.command(guards={"decision": permissions.require_in_force})

@@ -19,11 +19,9 @@ from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
 from commands.common.context import Context
 from commands.governance.decisions import forms, permissions
 from commands.governance.decisions.commands import DetermineOutcome, ListDecisions, ShowDecision
-from commands.governance.decisions.domain.progress import filter_history
-from commands.governance.decisions.selectors import available_buttons, entities, implementation
+from commands.governance.decisions.selectors import available_buttons, entities
 from commands.governance.decisions.services import determining
 from commands.governance.decisions.views import cards
-from commands.governance.decisions.views.implementation import make_add_action_button, render_progress_summary
 from commands.polls.selectors import determination
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
 from commands.polls.selectors.records import list_open_records
@@ -88,16 +86,15 @@ def determine_outcome(ctx: Context, command: DetermineOutcome) -> Reply:
 
 @router.command()
 def show_decision(ctx: Context, command: ShowDecision) -> Reply:
-    """Show a decision with its outcome, progress, disputes and the caller's buttons."""
+    """Show a decision with its outcome, disputes and the caller's buttons."""
     decision = command.decision
     poll = decision.poll
     outcome = get_outcome(ctx.tx, poll, public=ctx.is_outsider)
     buttons = (
-        *available_buttons.list_implementation_buttons(ctx, decision),
+        *available_buttons.list_add_action_buttons(ctx, decision),
         *available_buttons.list_member_buttons(ctx, decision),
     )
     details = (
-        *_render_implementation_section(ctx, decision),
         *_render_appeals_and_minority_views(ctx, decision),
         *ctx.registry.collect_related_details(ctx, "decided poll", poll).blocks,
     )
@@ -121,12 +118,10 @@ def show_decision_list(ctx: Context, command: ListDecisions) -> Reply:
     jurisdictions = disclosures.count_jurisdictions(ctx.tx, [row.poll.id for row in rows])
     shown = rows[:DECISIONS_PER_PAGE]
     outcomes = list_outcomes(ctx.tx, shown, public=ctx.is_outsider)
-    statuses = implementation.describe_implementation_statuses(ctx, [row.decision for row in shown if row.decision])
     lines = [
         (
             row.decision,
             outcomes[row.poll.id],
-            statuses.get(row.decision.id),
             format_jurisdiction_conflicts(jurisdictions.get(row.poll.id)),
         )
         for row in shown
@@ -141,7 +136,7 @@ def show_decision_list(ctx: Context, command: ListDecisions) -> Reply:
 
 
 def render_decision_details_for_poll(ctx: Context, poll: Poll) -> RelatedDetails:
-    """Return a decision's contribution to its poll's details: progress, disputes and the caller's buttons.
+    """Return a decision's contribution to its poll's details: disputes and the caller's buttons.
 
     If the poll has no decision yet, there is at most a button to determine its outcome.
     """
@@ -149,10 +144,7 @@ def render_decision_details_for_poll(ctx: Context, poll: Poll) -> RelatedDetails
     buttons, manage = available_buttons.list_decision_buttons(ctx, poll, decision)
     if decision is None:
         return RelatedDetails(buttons=buttons)
-    progress = _render_implementation_section(ctx, decision)
-    # The poll's details already have an "Add action item" button.
-    buttons = tuple(button for button in buttons if button != make_add_action_button(decision))
-    return RelatedDetails((*progress, *_render_appeals_and_minority_views(ctx, decision)), buttons, manage)
+    return RelatedDetails(_render_appeals_and_minority_views(ctx, decision), buttons, manage)
 
 
 def _render_appeals_and_minority_views(ctx: Context, decision: Decision) -> tuple[Block, ...]:
@@ -160,15 +152,3 @@ def _render_appeals_and_minority_views(ctx: Context, decision: Decision) -> tupl
     minority = appeals.list_minority_views(ctx.tx, decision.id)
     buttons = available_buttons.list_minority_view_buttons(ctx, decision, [view.author_number for view in minority])
     return to_blocks([cards.render_appeals_and_minority_views(decision, cases, minority), ButtonRow(buttons)])
-
-
-def _render_implementation_section(ctx: Context, decision: Decision) -> tuple[Block, ...]:
-    """Render the implementation section of a decision's details. It is empty if untracked."""
-    parent = entities.find_parent_decision(ctx.tx, decision)
-    if parent is None:
-        return ()
-    history = filter_history(implementation.load_implementation_history(ctx.tx, parent), decision)
-    progress = history.compute_progress(ctx.now)
-    if not progress.has_recorded_activity:
-        return ()
-    return (render_progress_summary(history, progress),)

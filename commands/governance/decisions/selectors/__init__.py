@@ -1,1 +1,1 @@
-"""Reading decisions, their possible outcomes, their disputes and their implementation."""
+"""Reading decisions, their possible outcomes and their disputes."""

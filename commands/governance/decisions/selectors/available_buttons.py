@@ -13,6 +13,7 @@ from bot.framework.feature import passes_guard
 from bot.framework.modules import get_listed_modules
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
+from commands.action_items.commands import AddActionItem
 from commands.common.context import Context
 from commands.common.offices import procedures
 from commands.governance.decisions import permissions
@@ -27,8 +28,7 @@ from commands.governance.decisions.commands import (
     SupersedeDecision,
     SupportAppeal,
 )
-from commands.governance.decisions.selectors.implementation import describe_implementation_statuses
-from commands.governance.decisions.views import cards, implementation
+from commands.governance.decisions.views import cards
 from storage.decisions import decisions
 from storage.decisions.decisions import Decision
 from storage.polls.polls import Poll
@@ -51,8 +51,7 @@ def list_decision_buttons(
     )
     if decision is None:
         return determine, ()
-    follow_up = list_implementation_buttons(ctx, decision)
-    return (*determine, *follow_up, *list_member_buttons(ctx, decision)), (*_list_facilitator_buttons(ctx, decision),)
+    return (*determine, *list_member_buttons(ctx, decision)), (*_list_facilitator_buttons(ctx, decision),)
 
 
 def list_minority_view_buttons(
@@ -106,24 +105,8 @@ def _list_facilitator_buttons(ctx: Context, decision: Decision) -> Iterable[Butt
         yield button_for(Text("Supersede decision"), partial(SupersedeDecision, decision=decision), decision.group_id)
 
 
-def list_implementation_buttons(ctx: Context, decision: Decision) -> tuple[Button, ...]:
-    """List the caller's buttons for an adopted decision: "Add action", and "Follow-up" for facilitators.
-
-    The list is empty for observers and non-members, and if the decision is not in force, was not adopted or
-    has items without an outcome.
-    """
-    membership = ctx.membership_or_none
-    if (
-        membership is None
-        or membership.effective_role.rank < Role.MEMBER.rank
-        or not passes_guard(permissions.get_top_level_decision_to_implement, ctx, decision)
-    ):
+def list_add_action_buttons(ctx: Context, decision: Decision) -> tuple[Button, ...]:
+    """List the button with which a member adds an action item, if the decision is adopted and in force."""
+    if not (_has_role(ctx, Role.MEMBER) and decision.is_in_force and decision.is_adopted):
         return ()
-    is_facilitator = membership.can_facilitate
-    if is_facilitator and ("decisions" in get_listed_modules(ctx) or _is_tracked(ctx, decision)):
-        return implementation.make_status_update_button(decision), implementation.make_add_action_button(decision)
-    return (implementation.make_add_action_button(decision),)
-
-
-def _is_tracked(ctx: Context, decision: Decision) -> bool:
-    return describe_implementation_statuses(ctx, [decision]).get(decision.id) is not None
+    return (button_for(Text("Add action item"), partial(AddActionItem, poll=decision.poll), decision.group_id),)

@@ -13,11 +13,8 @@ from bot.i18n import Text, verbatim_text
 from bot.parse.tokenizer import parse_short_id_with_item
 from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
 from commands.common.context import Context
-from commands.governance.decisions import schemas
-from commands.governance.decisions.domain.progress import IMPLEMENTATION_STATUS_LABELS, ImplementationProgress
 from commands.governance.decisions.schemas import DecisionListItem
 from commands.governance.decisions.views import cards
-from commands.governance.decisions.views.implementation import format_brief_progress
 from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import list_outcomes
 from commands.polls.selectors.read_models import make_outcome
@@ -29,7 +26,6 @@ from storage.members import people
 from storage.polls import closed
 from storage.polls.annotations import get_annotations
 from storage.polls.closed import EndedPoll
-from storage.session import UnitOfWork
 
 MAX_DECISIONS_SEARCHED = 1000
 _STATE_LABELS: Final = {
@@ -110,23 +106,13 @@ def suggest_decisions(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequ
     ]
 
 
-def find_parent_decision(tx: UnitOfWork, decision: Decision) -> Decision | None:
-    """Return the decision on the multipart poll that an item's decision belongs to.
-
-    Returns:
-        The given decision if it is not about an item. None while other items have no outcome yet.
-    """
-    return decisions.find_by_number(tx, decision.group_id, decision.number) if decision.item_number else decision
-
-
 def make_list_item(
     ctx: Context,
     outcome: PollOutcome,
     decision: Decision,
-    progress: ImplementationProgress | None,
     jurisdictions: Mapping[int, tuple[int, int]] | None = None,
 ) -> DecisionListItem:
-    """Convert a decision, given its outcome and its implementation. A list loads `jurisdictions` for all rows."""
+    """Convert a decision, given its outcome. A list loads `jurisdictions` for all rows."""
     if jurisdictions is None:
         has_disclosures = get_annotations(ctx.tx, decision.poll_id).has_disclosures
         jurisdictions = disclosures.count_jurisdictions(ctx.tx, [decision.poll_id]) if has_disclosures else {}
@@ -139,20 +125,7 @@ def make_list_item(
         state_label=ctx.localize(_STATE_LABELS[decision.state]),
         outcome=make_outcome(ctx, outcome),
         decided_at=decision.decided_at,
-        implementation=summarize_progress(ctx, progress) if progress and decision.is_in_force else None,
         jurisdiction_summary=ctx.localize(conflicts) if conflicts else None,
-    )
-
-
-def summarize_progress(ctx: Context, progress: ImplementationProgress) -> schemas.ImplementationSummary | None:
-    """Convert a decision's progress, or return None if it is not tracked."""
-    if (summary := format_brief_progress(progress)) is None:
-        return None
-    return schemas.ImplementationSummary(
-        status=progress.status,
-        status_label=ctx.localize(IMPLEMENTATION_STATUS_LABELS[progress.status]),
-        is_overdue=bool(progress.overdue_action_items),
-        summary=ctx.localize(summary),
     )
 
 

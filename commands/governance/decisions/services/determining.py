@@ -18,13 +18,11 @@ from commands.common.context import Context
 from commands.governance.decisions.commands import DetermineOutcome
 from commands.governance.decisions.domain import outcomes
 from commands.governance.decisions.domain.outcomes import DeterminedOutcome
-from commands.governance.decisions.domain.progress import IMPLEMENTATION_UPDATE_INTERVAL
 from commands.governance.decisions.selectors.designations import (
     list_consensus_designations,
     parse_item_outcomes,
     parse_outcome,
 )
-from commands.governance.decisions.services.implementing import IMPLEMENTATION_UPDATE_REQUEST_JOB
 from commands.governance.decisions.services.reviewing import NOTIFY_FACILITATORS_JOB, mark_superseded
 from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.selectors import determination
@@ -37,7 +35,7 @@ from storage.account import delivery_log
 from storage.audit_kinds import DecisionAudit
 from storage.db import short_ids
 from storage.db.base import format_short_id
-from storage.decisions import decisions, implementation
+from storage.decisions import decisions
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.members import memberships
@@ -189,10 +187,7 @@ def _add_decisions(
     *,
     is_adopted: bool = True,
 ) -> list[Decision]:
-    """Add a decision for each poll or item, with the winners of its vote, and return the rows.
-
-    If adopted, a multipart poll gets a status request, and so does a single poll that has action items.
-    """
+    """Add a decision for each poll or item, with the winners of its vote, and return the rows."""
     rows = [
         Decision(
             key=ctx.generate_key(),
@@ -209,13 +204,6 @@ def _add_decisions(
         for poll in decided_polls
     ]
     ctx.tx.add_all(rows)
-    if not is_adopted:
-        return rows
-    for row, poll in zip(rows, decided_polls, strict=True):
-        if poll.item_count or (
-            not poll.item_number and implementation.list_follow_up_action_items(ctx.tx, poll.group_id, [poll.id])
-        ):
-            IMPLEMENTATION_UPDATE_REQUEST_JOB.schedule(ctx.tx, row, ctx.now + IMPLEMENTATION_UPDATE_INTERVAL)
     return rows
 
 

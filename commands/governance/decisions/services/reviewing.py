@@ -70,7 +70,6 @@ def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:
         affected.mark_changed(seq, ctx.now)
         affected.state = DecisionStatus.SUPERSEDED
         affected.replaced_by_id = later.id
-    decision.status_requested_at = None
     announce_changed_outcome(ctx, decision.poll)
     outbox.refresh_cards(ctx.tx, "poll card", decision.poll.key)
 

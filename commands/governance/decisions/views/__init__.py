@@ -1,1 +1,1 @@
-"""Rendering of decisions and their implementation status."""
+"""Rendering of decisions."""

@@ -37,36 +37,6 @@ async def test_new_poll_is_returned_with_its_location_and_posted(site: Site, cli
     assert "Which tea?" in " ".join((await site.world.advance(seconds=1)).posts)
 
 
-async def test_implementation_status_is_an_enum_for_the_decision_and_for_each_item(
-    site: Site, client: ApiClient
-) -> None:
-    ana, *_ = actors = site.world.get_actors("ana", "ben", "cleo", "dan")
-    await ana.send('/poll "Adopt the plan?" items:"Budget | Venue | Date" closes:"in 3 days"')
-    await send_batch(site.world, ((actor, '/vote P-1 "1=yes, 2=yes, 3=yes"') for actor in actors))
-    await site.world.advance(days=4)
-    path = "decisions/D-1/status"
-    for body, expected in (
-        (
-            {"state": "in-progress", "items": [{"number": "2", "state": "referred"}]},
-            "in-progress referred in-progress",
-        ),
-        (
-            {"state": "unchanged", "items": [{"number": "1", "state": "not-started"}]},
-            "not-started referred in-progress",
-        ),
-        ({"state": "unchanged", "note": "Waiting"}, "not-started referred in-progress"),
-        ({"state": "implemented"}, "implemented referred implemented"),
-    ):
-        updated = await client.post(path, body)
-        assert [item["status"] for item in updated["progress"]["items"]] == expected.split()
-    for field, invalid in (
-        ("state", {"state": "implemented = 1"}),
-        ("items", {"state": "unchanged", "items": [{"number": "9", "state": "referred"}]}),
-    ):
-        refused = await client.post(path, invalid, expect="refusal")
-        assert (refused.status, [error["field"] for error in refused["errors"]]) == (422, [field])
-
-
 @pytest.mark.parametrize(
     ("poll", "ballot"),
     [

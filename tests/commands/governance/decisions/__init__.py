@@ -1,1 +1,1 @@
-"""Tests of decisions, appeals and implementation status."""
+"""Tests of decisions and appeals."""

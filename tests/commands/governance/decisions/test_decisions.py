@@ -35,13 +35,11 @@ async def test_passed_poll_becomes_a_decision_immediately(world: World) -> None:
     assert "D-1 Adopt? Passed by vote" in (await ben.send("/decision list")).text
     assert "This poll was decided" in (await determine_outcome(ana, "consensus", expect="refusal")).text
     assert (await ben.send('/decision minority P-1 "Too soon"')).text == "Your minority view has been recorded."
-    await ana.send('/decision status D-1 in-progress "With the editors"')
     assert (
         await ana.send('/decision review P-1 "in 30 days"')
     ).text == "This decision is scheduled for review on Thu 7 Jan 2027."
     shown = (await ben.send("/decision show D-1")).text
     assert "Minority view from ben: Too soon" in shown
-    assert "Implementation status: In progress\nWith the editors" in shown
     assert "Review date: Thu 7 Jan 2027" in shown
     assert (
         "This decision was made by vote and cannot be challenged."

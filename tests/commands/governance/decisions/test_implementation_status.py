@@ -11,31 +11,6 @@ from tests.support.scenarios.offices import cast_ballots, read_refusal, read_rep
 from tests.support.snapshot import cached_setup
 
 
-async def test_action_items_do_not_reopen_a_closed_status(world: World) -> None:
-    ana, ben, cleo = await adopt_report(world, (1, 2, 3))
-    await ana.send('/decision status D-1 "implemented = 1 | discontinued = 2 | referred = 3"')
-    for decision in ("D-1.1", "D-1.2", "D-1.3", "D-1"):
-        await cleo.send(f'/action add "Tell the press of {decision}" due:"in 2 days" decision:{decision}')
-    await world.advance(days=5)
-    listed = await read_reply(ben, "/decision list")
-    assert "1 implemented, 1 referred, 1 discontinued." in listed
-    assert "late" not in listed
-    await cleo.send("/action done A-1")
-    await world.advance(days=100)
-    assert "Adopt the review" not in await read_reply(ana, "/inbox")
-
-
-async def test_partly_implemented_is_derived_and_cannot_be_set(world: World) -> None:
-    ana, *_ = await adopt_report(world, (1, 2, 3, 4, 5))
-    for status in ("partly implemented", "partly-implemented", "partly-implemented = 1"):
-        await read_refusal(ana, f'/decision status D-1 state:"{status}"')
-    await ana.send('/decision status D-1 "implemented = 1 | discontinued = others"')
-    assert "1 partly implemented" in await read_reply(ana, '/report "this quarter"')
-    assert "Partly implemented: 1 implemented, 4 discontinued." in await read_reply(ana, "/decision list")
-    await ana.send('/decision status D-1 "implemented = 2 to 5"')
-    assert "1 decision. 1 implemented." in await read_reply(ana, '/report "this quarter"')
-
-
 @cached_setup
 async def supersede_first_decision(world: World) -> list[Actor]:
     """Supersede D-1 while Ben has one action item for the decision and one for its second item."""
@@ -82,12 +57,3 @@ async def test_action_items_are_suspended_while_a_decision_is_set_aside(world: W
     await determine_outcome(ana, "rough consensus")
     assert "Draft" in await read_reply(eve, "/inbox")
     assert "Keep them" not in await read_reply(ben, "/inbox")
-
-
-async def test_nothing_is_left_to_implement_once_the_only_adopted_item_is_superseded(world: World) -> None:
-    ana, *_ = people = await adopt_report(world, (1, 2), rejected_item="2")
-    await ana.send('/poll "A better plan?" closes:"in 1 hour"')
-    await cast_ballots("P-2", "yes", *people)
-    await world.advance(hours=1)
-    await ana.send("/decision supersede D-1.1 by:D-2")
-    assert "nothing to implement" in await read_refusal(ana, "/decision status D-1 implemented")

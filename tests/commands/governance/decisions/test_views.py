@@ -150,12 +150,3 @@ async def test_decision_forms_have_the_expected_fields(world: World) -> None:
         await ana.send("/poll show P-1")
         await ana.click(label, expect="prompt")
         assert render_notation(world.last_response) == [f"= {label}", *fields, "> Save"]
-    await ana.send("/poll show P-1")
-    await ana.click("Update status", expect="prompt")
-    states = "Implementation status*: <select: Implemented; In progress; Referred; Discontinued; Not started>"
-    assert render_notation(world.last_response) == [
-        f"= Update status | {PROPOSAL}",
-        states,
-        "Progress note: <long_text>",
-        "> Save",
-    ]

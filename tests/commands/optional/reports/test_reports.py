@@ -76,7 +76,6 @@ async def test_report_counts_only_its_own_period(world: World) -> None:
     await ana.send('/objection respond O-1 "One spoon" unchanged')
     await cleo.send("/objection resolve O-1")
     await world.advance(days=14)
-    await ana.send("/decision status D-1 implemented")
     await ana.send('/action "Buy milk" @ben due:tomorrow decision:D-2 workstream:"C5 Trust"')
     await ana.send('/action "Print it" workstream:"c5 trust"')
     await ana.send("/action done A-2")
@@ -86,23 +85,22 @@ async def test_report_counts_only_its_own_period(world: World) -> None:
     await ana.click("Undo")
     await world.advance_to(noon_on(2027, 2, 1))
     await ben.send("/action done A-1")
-    await ana.send("/decision status D-2 implemented")
     await ana.send('/member remove @eve "Gone"')
 
     year = (await cleo.send("/report show 2026")).text
     assert year.startswith(
-        "Tea, 2026\n4 decisions. 1 implemented, 1 in progress. 1 is overdue. Proposals not adopted: 1.\n"
+        "Tea, 2026\n4 decisions. Proposals not adopted: 1.\n"
         "Turnout: government 100%,"
         " private sector 100%, civil society 25%.\nObjections: 1 (answered).\nMembers: 4.\nAdministrative"
         " actions: 2 people added, 2 people removed, 1 person reinstated.\nAction items by label\n"
         "C5 Trust: 1 implemented, 1 in progress. 1 is overdue."
     ), year
     current = (await cleo.send("/report")).text
-    assert current.startswith("Tea, 2027\nNo decisions.\nEarlier decisions: 1 implemented.\nMembers: 3.")
+    assert current.startswith("Tea, 2027\nNo decisions.\nMembers: 3.")
     assert "This period has not ended yet." in current
     await cleo.click("2026")
     copied = (await cleo.click("Copy as text")).text
-    assert "D-2 Milk? Passed. In progress, overdue." in copied
+    assert "D-2 Milk? Passed." in copied
     assert "Turnout: 75%." in copied, "it is for others, who must not learn how often one person voted"
     for line in (f"/member role @{name} facilitator until:2027-03-31" for name in ("ben", "cleo")):
         await ana.send(line)
@@ -138,7 +136,7 @@ async def test_pinned_card_links_to_last_years_report_in_january(world: World) -
 
 async def test_later_events_do_not_change_a_past_report(world: World) -> None:
     ana, ben, _ = await add_three_members(world)
-    await ana.send('/poll "Review?" items:"Data | Users | Staff"')
+    await ana.send('/poll "Review?"')
     await ana.send('/poll "Old rule?"')
     await ana.send('/poll "Oops?"')
     await ben.send('/object P-3 "No way"')
@@ -148,17 +146,13 @@ async def test_later_events_do_not_change_a_past_report(world: World) -> None:
     await ana.send("/vote P-1 yes")
     await ana.send("/vote P-2 yes")
     await world.advance(days=14)
-    await ana.send('/action "Late" due:tomorrow D-1.1 workstream:C5')
-    await ana.send('/action "Dropped" D-1.2 workstream:C5')
+    await ana.send('/action "Late" due:tomorrow D-1 workstream:C5')
+    await ana.send('/action "Dropped" D-1 workstream:C5')
     await ana.send('/action "Reopened" workstream:C5')
     await ana.send("/action done A-3")
-    await ana.send("/decision status D-2 implemented")
     await world.advance_to(noon_on(2027, 1, 4))
     before = (await ben.send("/report 2026")).text
-    assert before.startswith(
-        "Tea, 2026\n2 decisions. 1 implemented, 1 in progress. 1 is overdue.\nIndividual items: 2 in"
-        " progress, 1 not started. 1 is overdue.\n"
-    )
+    assert before.startswith("Tea, 2026\n2 decisions.\n")
     assert "C5: 1 implemented, 2 in progress. 1 is overdue." in before
     assert "Objections" not in before, "nobody can answer one in a poll that was cancelled"
 
