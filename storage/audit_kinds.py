@@ -71,10 +71,8 @@ class DecisionAudit(AuditKind):
     APPEAL_LAPSED = "decision.appeal_lapsed"
     SUPERSEDED = "decision.superseded"
     RESTORED = "decision.restored"
-    ACTION_ITEMS_KEPT = "decision.action_items_kept"
     MINORITY_VIEW_DELETED = "decision.minority_view_deleted"
     MINORITY_VIEW_ADDED = "decision.minority_view_added"
-    REVIEW_SCHEDULED = "decision.review_scheduled"
 
 
 class DigestAudit(AuditKind):

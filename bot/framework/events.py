@@ -147,18 +147,6 @@ class MembersChanged(Event):
 
 
 @frozen
-class DecisionSuspensionEnded(Event):
-    """The event that a decision's suspended action items are to be resumed or cancelled.
-
-    Action items are suspended when the decision that they carry out stops applying. The decisions feature emits this
-    when it applies again, or when a facilitator chooses to keep or cancel them.
-    """
-
-    decision_id: int
-    should_cancel_action_items: bool = False
-
-
-@frozen
 class PrivateButtonClicked(Event):
     """The event that a button or a form in a private conversation ran a command that changed something.
 

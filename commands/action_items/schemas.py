@@ -30,7 +30,7 @@ class Urgency(StrEnum):
     DUE_SOON = "due_soon"
     """Within seven days."""
     LATER = "later"
-    """Later, without a due date, or suspended with its decision."""
+    """Later, or without a due date."""
 
 
 class ActionItem(Listable):

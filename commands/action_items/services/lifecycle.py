@@ -356,9 +356,6 @@ def _mark_as_open(ctx: Context, item: ActionItem, parts: Collection[ParticipantN
     if item.ended_at is not None:
         ctx.emit_event(ActionItemReopening(item))
         _take_back_series(ctx, item)
-        decision = selectors.find_decision(ctx, item) if ctx.is_undo and item.is_suspended else None
-        if decision is None or decision.is_in_force:  # Undo must not lift a suspension.
-            item.suspending_decision_id = None
     for assignment in item.assignments:
         if assignment.participant_number in parts:
             assignment.done_at = None
@@ -487,7 +484,6 @@ def add_next_occurrence(ctx: Context, item: ActionItem) -> None:
         first_id=item.first_id or item.id,
         is_for_each=item.is_for_each,
         poll_id=item.poll_id,
-        suspending_decision_id=item.suspending_decision_id,
     )
     item.series = None
     action_items.set_audience(following, item.audience)

@@ -19,8 +19,7 @@ from commands.governance.decisions.commands import ListDecisions
 from commands.governance.decisions.handlers import appeals, follow_up, outcomes
 from commands.governance.decisions.selectors import designations, entities
 from commands.governance.decisions.services.appealing import LAPSE_APPEALS_JOB
-from commands.governance.decisions.services.reviewing import NOTIFY_FACILITATORS_JOB
-from storage import action_items
+from commands.governance.decisions.services.determining import NOTIFY_FACILITATORS_JOB
 from storage.audit_kinds import DecisionAudit
 from storage.decisions import decisions
 from storage.polls import pending_outcomes
@@ -32,8 +31,8 @@ feature = Feature[UnitOfWork](
     modules=(
         Module(
             name="decisions",
-            title=Text("Appeals and reviews"),
-            description=Text("Challenge outcomes, and follow up on decisions."),
+            title=Text("Appeals"),
+            description=Text("Challenge outcomes, add minority views and supersede decisions."),
             commands=(
                 commands.ChallengeOutcome,
                 commands.RespondToChallenge,
@@ -44,9 +43,7 @@ feature = Feature[UnitOfWork](
                 commands.AddMinorityView,
                 commands.DeleteMinorityView,
                 commands.RequestMediation,
-                commands.ScheduleDecisionReview,
                 commands.SupersedeDecision,
-                commands.CancelOrKeepSuspendedActionItems,
             ),
             record_queries=decisions.RECORD_QUERIES,
         ),
@@ -89,11 +86,6 @@ feature = Feature[UnitOfWork](
         ),
         hooks.make_inbox_hook(
             notifications.list_dispute_inbox_items, precheck=(decisions.DISPUTED_DECISION_INBOX_QUERY,)
-        ),
-        hooks.make_inbox_hook(notifications.list_review_inbox_items, precheck=(decisions.REVIEW_INBOX_QUERY,)),
-        hooks.make_inbox_hook(
-            notifications.list_suspended_action_item_inbox_items,
-            precheck=(action_items.SUSPENDED_INBOX_QUERY,),
         ),
         hooks.summary_items_hook(
             {
@@ -151,17 +143,9 @@ feature = Feature[UnitOfWork](
             visibility=AuditVisibility.PUBLIC,
         ),
         DecisionAudit.RESTORED: OrdinaryAct(Text("Decision reinstated"), visibility=AuditVisibility.PUBLIC),
-        DecisionAudit.ACTION_ITEMS_KEPT: PrivilegedAct(
-            Text("Suspended action items resumed"),
-            lambda n: Plural("{n} suspension of action items lifted", "{n} suspensions of action items lifted", n=n),
-            visibility=AuditVisibility.PUBLIC,
-        ),
         DecisionAudit.MINORITY_VIEW_DELETED: OrdinaryAct(
             Text("Minority view deleted"), visibility=AuditVisibility.PUBLIC
         ),
         DecisionAudit.MINORITY_VIEW_ADDED: OrdinaryAct(Text("Minority view added"), visibility=AuditVisibility.PUBLIC),
-        DecisionAudit.REVIEW_SCHEDULED: OrdinaryAct(
-            Text("Decision review scheduled"), visibility=AuditVisibility.PUBLIC
-        ),
     },
 )

@@ -14,7 +14,7 @@ from storage.polls.polls import Poll
 
 
 def notify_facilitators(ctx: Context, poll: Poll) -> None:
-    """Plan the facilitators' notifications when a poll's outcome, or the review of its decision, is due.
+    """Plan the facilitators' notifications when a poll's outcome is due.
 
     They are looked up only now, because roles may have changed since the date was set.
     """

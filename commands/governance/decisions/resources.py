@@ -85,7 +85,6 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
     outcome = get_outcome(tx, row, public=ctx.is_outsider)
     return schemas.Decision(
         **dict(entities.make_list_item(ctx, outcome, decision)),
-        review_at=decision.review_at,
         challenge_until=permissions.find_challenge_deadline(decision),
         appeal_until=permissions.find_appeal_deadline(tx, decision),
         appeal_suspended_until=decision.appeal_suspended_until,
@@ -186,7 +185,5 @@ RESOURCES = (
     Mutation(f"{_DECISION}/appeal/support", commands.SupportAppeal, returns=_DECISION),
     Mutation(f"{_DECISION}/challenge/respond", commands.RespondToChallenge, returns=_DECISION),
     Mutation(f"{_DECISION}/challenge/accept", commands.AcceptChallengeResponse, returns=_DECISION),
-    Mutation(f"{_DECISION}/suspended-actions", commands.CancelOrKeepSuspendedActionItems, returns=_DECISION),
-    Mutation(f"{_DECISION}/review", commands.ScheduleDecisionReview, returns=_DECISION),
     Mutation("mediations", commands.RequestMediation, returns="actions/{action}"),
 )

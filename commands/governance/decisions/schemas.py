@@ -116,7 +116,6 @@ class DisputedItems(SinglePage[Disputes]):
 class Decision(DecisionListItem):
     """A decision. Its votes and objections belong to its poll."""
 
-    review_at: AwareDatetime | None
     challenge_until: AwareDatetime | None
     """Null if there is no deadline, or if the decision is under appeal or no longer in force."""
     appeal_until: AwareDatetime | None

@@ -22,40 +22,21 @@ from storage.session import UnitOfWork
 
 
 def list_deadline_digest_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield digest lines for the determinations and reviews that are due by the end of the period.
-
-    Overdue determinations are included and marked as urgent. Reviews that are past, or whose decision is no
-    longer in force, are left out.
-    """
+    """Yield digest lines for the determinations that are due by the end of the period. Overdue ones are urgent."""
     for pending in pending_outcomes.list_for_group(context.tx, context.group.id):
         due_at = pending.due_at
         if due_at < context.until:
             text = Text("Outcome due: {title}", title=pending.poll.question)
             yield SummaryItem(due_at, text, is_urgent=due_at <= context.now, short_id=pending.poll.short_id)
-    for decision in decisions.list_with_upcoming_challenge_or_review(context.tx, context.group.id, context.now):
-        review_at = decision.review_at
-        if review_at is not None and context.now < review_at < context.until and decision.is_in_force:
-            yield SummaryItem(
-                review_at, Text("Review due: {title}", title=decision.poll.question), short_id=decision.short_id
-            )
 
 
 def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield agenda suggestions for polls without an outcome and decisions that are due for review."""
+    """Yield agenda suggestions for polls without an outcome."""
     for pending in pending_outcomes.list_for_group(context.tx, context.group.id):
         text = Text("The outcome of this poll is due to be determined {due}.", due=ShortDateTime(pending.due_at))
         yield SummaryItem(
             pending.pending_since, text, title=pending.poll.question, agenda_short_ids=(pending.poll.short_id,)
         )
-    for decision in decisions.list_with_upcoming_challenge_or_review(context.tx, context.group.id, context.since):
-        review_at = decision.review_at
-        if review_at is not None and review_at < context.until and decision.is_in_force:
-            yield SummaryItem(
-                review_at,
-                Text("Due for review {due}.", due=ShortDateTime(review_at)),
-                title=decision.poll.question,
-                agenda_short_ids=(decision.poll.short_id,),
-            )
 
 
 def make_outcome_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
@@ -65,7 +46,7 @@ def make_outcome_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name
 
 
 def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
-    """Yield calendar events for the determination deadlines and review dates after `since`."""
+    """Yield calendar events for the determination deadlines after `since`."""
     for pending in pending_outcomes.list_for_group(tx, group_id):
         if pending.due_at > since:
             yield CalendarEvent(
@@ -76,18 +57,6 @@ def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iter
                 starts_at=pending.due_at,
                 updated_at=pending.pending_since,
                 created_at=pending.poll.began_at,
-            )
-    for decision in decisions.list_with_upcoming_challenge_or_review(tx, group_id, since):
-        if decision.review_at is not None and decision.review_at > since:
-            yield CalendarEvent(
-                uid=f"{decision.key}-review",
-                short_id=decision.short_id,
-                sequence=decision.changed_seq,
-                title=Text("Decision review: {question}", question=decision.poll.question),
-                starts_at=decision.review_at,
-                updated_at=decision.changed_at,
-                created_at=decision.poll.began_at,
-                is_canceled=not decision.is_in_force,
             )
 
 

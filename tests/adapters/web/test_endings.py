@@ -37,7 +37,7 @@ NOT_APPLICABLE = {
     *("liaison decline", "liaison dispute", "liaison mediate", "liaison refer"),
     *("subgroup apply", "subgroup approve", "subgroup extend", "subgroup remove"),
     # These need other decision rules, offices or a longer history.
-    *("appeal decide", "appeal support", "comment escalate", "decision actions", "decision supersede"),
+    *("appeal decide", "appeal support", "comment escalate", "decision supersede"),
     *("election expire", "member recall", "objection overrule"),
     *("poll tiebreak", "privacy anonymise", "privacy keep"),
 }

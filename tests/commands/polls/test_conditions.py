@@ -9,8 +9,8 @@ import pytest
 
 from adapters.web.services.pages import PublicPages
 from tests.support.harness import Actor, World
-from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.groups import create_group, publish_group
+from tests.support.scenarios.read_models import run_query
 from tests.support.web.site import fetch_public_page
 
 

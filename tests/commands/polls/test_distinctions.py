@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from tests.support.harness import Actor, World
-from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.read_models import run_query
 
 
 async def test_close_without_an_id_explains_a_refusal_only_for_a_sole_poll(world: World) -> None:

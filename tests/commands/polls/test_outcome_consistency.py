@@ -19,8 +19,8 @@ from storage.polls import closed
 from storage.polls.closed import EndedPoll
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, format_response
-from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.groups import create_group, publish_group
+from tests.support.scenarios.read_models import run_query
 from tests.support.table_cases import mark_cases
 
 pytestmark = pytest.mark.all_modules

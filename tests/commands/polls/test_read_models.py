@@ -13,8 +13,8 @@ from bot.domain.polls.thresholds import MAJORITY
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 from tests.support.harness import World
-from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.read_models import run_query
 
 OPTIONS = 'options:"Green | Black"'
 TIMES = 'method:availability options:"3 december 9:00 | 9 december 9:00"'

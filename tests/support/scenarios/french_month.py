@@ -130,7 +130,6 @@ dia: /inbox
 dia: /outcome P-14 appeal "Baisser le prix"
 ana: /appeal decide D-1 confirmed "Tous les avis ont été pesés"
 dia: /decision minority D-1 "Nous aurions attendu"
-ana: /decision review D-1 "dans 90 jours"
 ana: /decision list
 ana: /poll P-14
 +1w

@@ -1,20 +1,17 @@
-"""Handlers for what follows a decision: minority views, reviews and superseding it."""
+"""Handlers for what follows a decision: minority views, and superseding it."""
 
 from __future__ import annotations
 
 from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change
-from bot.i18n import Plural, ShortDay, Text
+from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.decisions import forms, permissions
 from commands.governance.decisions.commands import (
     AddMinorityView,
-    CancelOrKeepSuspendedActionItems,
     DeleteMinorityView,
-    ScheduleDecisionReview,
     SupersedeDecision,
-    SuspendedActionItemChoice,
 )
 from commands.governance.decisions.selectors.entities import has_own_minority_view
 from commands.governance.decisions.services import reviewing
@@ -47,13 +44,6 @@ def delete_minority_view(ctx: Context, command: DeleteMinorityView) -> Reply:
     return Reply(render_undoable_change(Text("Deleted:"), subject, buttons=undo))
 
 
-@router.command(guards={"decision": permissions.require_in_force})
-def schedule_decision_review(ctx: Context, command: ScheduleDecisionReview) -> Reply:
-    """Set a decision's review date, on which the facilitators are notified."""
-    reviewing.schedule_review(ctx, command.decision, command.when)
-    return Reply.from_text(Text("This decision is scheduled for review on {day}.", day=ShortDay(command.when)))
-
-
 @router.command(
     guards={"decision": permissions.require_can_supersede, "by": permissions.require_undisputed},
     customize_form=forms.customize_supersede_form,
@@ -65,22 +55,4 @@ def supersede_decision(ctx: Context, command: SupersedeDecision) -> Reply:
     reviewing.mark_superseded(ctx, decision, later)
     return Reply.from_text(
         Text("“{earlier}” has been superseded by “{later}”.", later=later.poll.question, earlier=decision.poll.question)
-    )
-
-
-@router.command(guards={"decision": permissions.require_suspended_action_items})
-def cancel_or_keep_suspended_action_items(ctx: Context, command: CancelOrKeepSuspendedActionItems) -> Reply:
-    """Cancel all suspended action items of a decision or resume them, as the caller chose."""
-    cancel = command.choice is SuspendedActionItemChoice.CANCEL
-    count = reviewing.end_suspension(ctx, command.decision, cancel=cancel)
-    if cancel:
-        return Reply.from_text(
-            Plural("{n} action item has been cancelled.", "{n} action items have been cancelled.", n=count)
-        )
-    return Reply.from_text(
-        Plural(
-            "{n} action item for this decision remains open, and its reminders will resume.",
-            "{n} action items for this decision remain open, and their reminders will resume.",
-            n=count,
-        )
     )

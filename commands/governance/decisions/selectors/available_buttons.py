@@ -24,7 +24,6 @@ from commands.governance.decisions.commands import (
     ChallengeOutcome,
     DeleteMinorityView,
     DetermineOutcome,
-    ScheduleDecisionReview,
     SupersedeDecision,
     SupportAppeal,
 )
@@ -98,7 +97,6 @@ def list_member_buttons(ctx: Context, decision: Decision) -> Iterable[Button]:
 def _list_facilitator_buttons(ctx: Context, decision: Decision) -> Iterable[Button]:
     if not _has_role(ctx, Role.FACILITATOR) or not decision.is_in_force or "decisions" not in get_listed_modules(ctx):
         return
-    yield button_for(Text("Set review date"), partial(ScheduleDecisionReview, decision=decision), decision.group_id)
     if decisions.has_later_decision(ctx.tx, decision) and passes_guard(
         permissions.require_can_supersede, ctx, decision
     ):

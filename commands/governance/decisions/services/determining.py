@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from typing import Final
 
 from bot.domain import audit_chain
 from bot.domain.audit_chain import AuditValue
 from bot.domain.charter_values import DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT
 from bot.errors import invalid_argument_error
-from bot.framework.events import DecisionSuspensionEnded
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.decisions.commands import DetermineOutcome
@@ -23,7 +23,7 @@ from commands.governance.decisions.selectors.designations import (
     parse_item_outcomes,
     parse_outcome,
 )
-from commands.governance.decisions.services.reviewing import NOTIFY_FACILITATORS_JOB, mark_superseded
+from commands.governance.decisions.services.reviewing import mark_superseded
 from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.selectors import determination
 from commands.polls.selectors.charter_limits import get_poll_policy
@@ -38,11 +38,14 @@ from storage.db.base import format_short_id
 from storage.decisions import decisions
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
+from storage.engine.outbox import JobType
 from storage.members import memberships
 from storage.polls import closed, pending_outcomes, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
+
+NOTIFY_FACILITATORS_JOB: Final = JobType[Poll]("decision notify_facilitators", "poll")
 
 
 def record_vote_result(ctx: Context, poll: Poll, *, has_passed: bool) -> None:
@@ -246,8 +249,6 @@ def _store_determination(
         row.state = DecisionStatus.IN_FORCE
         row.decided_at = ctx.now
         row.appeal_until = None
-    if set_aside is not None:
-        ctx.emit_event(DecisionSuspensionEnded(set_aside.id))
 
 
 def _add_multipart_decision_if_complete(

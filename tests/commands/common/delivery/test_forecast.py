@@ -11,9 +11,9 @@ import pytest
 from bot.domain.delivery_log import UNDO_DELAY
 from commands.common.delivery import forecast
 from tests.support.harness import START, World
-from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.chat_and_email import open_chat_and_email_world
 from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.read_models import run_query
 
 
 @pytest.mark.parametrize(

@@ -35,12 +35,8 @@ async def test_passed_poll_becomes_a_decision_immediately(world: World) -> None:
     assert "D-1 Adopt? Passed by vote" in (await ben.send("/decision list")).text
     assert "This poll was decided" in (await determine_outcome(ana, "consensus", expect="refusal")).text
     assert (await ben.send('/decision minority P-1 "Too soon"')).text == "Your minority view has been recorded."
-    assert (
-        await ana.send('/decision review P-1 "in 30 days"')
-    ).text == "This decision is scheduled for review on Thu 7 Jan 2027."
     shown = (await ben.send("/decision show D-1")).text
     assert "Minority view from ben: Too soon" in shown
-    assert "Review date: Thu 7 Jan 2027" in shown
     assert (
         "This decision was made by vote and cannot be challenged."
         in (await ben.send('/decision challenge D-1 "No"', expect="refusal")).text
@@ -72,33 +68,6 @@ async def test_later_decision_can_supersede_an_earlier_one(world: World) -> None
     assert (
         await ben.send('/decision minority D-1 "No"', expect="refusal")
     ).text == "This decision has been superseded by D-2."
-
-
-async def test_review_appears_in_the_inbox_on_its_date(world: World) -> None:
-    ana, ben, *_ = await create_group(world)
-    await ana.send('/poll open "Adopt?"')
-    for voter in (ana, ben):
-        await voter.send("/vote P-1 yes")
-    await world.advance(days=7)
-    await ana.send('/decision review D-1 "in 10 days"')
-    assert "This decision is due for review" not in (await ana.send_dm("/inbox")).text
-    await world.advance(days=10)
-    assert "This decision is due for review" in (await ana.send_dm("/inbox")).text
-
-
-async def test_review_is_requested_of_those_who_facilitate_on_its_date(world: World) -> None:
-    ana, ben, *_ = await create_group(world)
-    await ana.send('/poll open "Adopt?"')
-    for voter in (ana, ben):
-        await voter.send("/vote P-1 yes")
-    await world.advance(days=7)
-    await ana.send('/decision review D-1 "in 30 days"')
-    await ana.send("/member role @ben facilitator")
-    await world.advance(days=29)
-
-    due = await world.advance(days=4)
-
-    assert any("This decision is due for review" in text for text in due.list_dms("ben"))
 
 
 # Determined by a facilitator

@@ -142,7 +142,6 @@ async def test_decision_forms_have_the_expected_fields(world: World) -> None:
     await world.advance(days=7)
     await ana.send("/poll show P-1")
     forms = {
-        "Set review date": ["Review date*: <day>"],
         "Supersede decision": ["Superseded by*: <select: D-2 Adopt the second draft? Passed by vote, 2 to 0.>"],
         "Add minority view": ["Minority view*: <long_text>"],
     }

@@ -7,8 +7,8 @@ import pytest
 from bot.contracts.interactions import Form
 from bot.domain.schemas import PAGE_SIZE
 from tests.support.harness import World, format_response
-from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.liaisons import TEAM, approve_subgroup
+from tests.support.scenarios.read_models import run_query
 
 LINK = "https://example.org/law"
 RESOURCE = f'/glossary add "Model law" "Our draft of 2026" link:{LINK}'

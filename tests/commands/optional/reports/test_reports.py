@@ -8,10 +8,10 @@ import pytest
 
 from commands.optional.reports.domain import parse_reporting_period
 from tests.support.harness import Actor, World
-from tests.support.scenarios.adopted_report import run_query
 from tests.support.scenarios.consensus_group import GNSO, create_determined_decision
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import send_batch
+from tests.support.scenarios.read_models import run_query
 from tests.support.snapshot import cached_setup
 
 
