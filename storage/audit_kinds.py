@@ -56,8 +56,6 @@ class CommentAudit(AuditKind):
 class DecisionAudit(AuditKind):
     """Entries about decisions."""
 
-    APPEAL_PERIOD_SUSPENDED = "decision.appeal_period_suspended"
-    APPEAL_PERIOD_RESUMED = "decision.appeal_period_resumed"
     ADOPTED = "decision.adopted"
     REJECTED = "decision.rejected"
     DETERMINED = "decision.determined"

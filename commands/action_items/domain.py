@@ -16,7 +16,6 @@ from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from commands.action_items.commands import NOBODY, AddActionItem, ListFilter
 from storage.action_items import ActionItem, ActionItemStatus, Audience
-from storage.members.memberships import Member
 
 DAY: Final = timedelta(days=1)
 WEEK: Final = timedelta(days=7)
@@ -166,43 +165,12 @@ class PastedItem:
 
 
 @frozen
-class ActionItemAssigning(Event):
-    """The event that an action item is about to get new assignees.
-
-    The decisions feature raises `CommandError` if the item is a mediation and they are not neutral.
-    """
-
-    item: ActionItem
-    assignees: tuple[Member, ...]
-
-
-@frozen
 class ActionItemRaised(Event):
     """The event that a new action item arose from a meeting. The meetings module adds it to the minutes."""
 
     item: ActionItem
     meeting: str
     """The meeting's key or short id."""
-
-
-@frozen
-class ActionItemEnding(Event):
-    """The event that an open action item is about to be completed or cancelled.
-
-    If it is a mediation, the decisions feature resumes the appeal period that was paused for it.
-    """
-
-    item: ActionItem
-
-
-@frozen
-class ActionItemReopening(Event):
-    """The event that an action item is about to be reopened.
-
-    If Undo reopens a mediation, the decisions feature pauses the appeal period again.
-    """
-
-    item: ActionItem
 
 
 @frozen

@@ -10,7 +10,6 @@ from sqlmodel import col, func, select
 from bot.addresses import AccountRef, ChannelRef
 from bot.domain.members import CallerInfo
 from bot.ids import PersonId
-from storage import action_items
 from storage.db.session import Session
 from storage.decisions.appeals import AppealCase
 from storage.decisions.decisions import Decision, DecisionStatus
@@ -88,7 +87,7 @@ def can_contest(session: Session, member: Member, decision: Decision | None = No
 
 
 def _is_party(session: Session, member: Member) -> bool:
-    """Return whether somebody has a ballot with a record date, an objection, an appeal or a mediation to finish."""
+    """Return whether somebody has a ballot with a record date, an objection or an appeal to finish."""
     is_open = col(Poll.state) == PollStatus.OPEN
     is_undecided = is_open | sa.exists().where(col(PendingOutcome.poll_id) == Poll.id)
     in_poll = select(Poll.id).where(
@@ -99,9 +98,7 @@ def _is_party(session: Session, member: Member) -> bool:
     in_dispute = select(Decision.id).where(
         Decision.group_id == member.group_id, _IS_IN_FORCE, _has_contested_condition(member)
     )
-    return session.exec(select(in_poll.exists() | in_dispute.exists())).one() or action_items.is_in_mediation(
-        session, member.group_id, member.participant_number
-    )
+    return session.exec(select(in_poll.exists() | in_dispute.exists())).one()
 
 
 def load_caller_info(

@@ -21,7 +21,6 @@ from tests.support.scenarios.offices import read_refusal, read_reply
 CHALLENGE = '/decision challenge D-1 "Money"'
 RESPOND = '/decision respond D-1 "Enough"'
 APPEAL = '/decision appeal D-1 "Still no budget"'
-MEDIATE = '/action mediate "Find a budget" who:@eve decision:D-1'
 CONFIRM = '/appeal decide D-1 confirmed "Fine"'
 EXCLUSIONS = (
     "/member role @dan observer",
@@ -49,14 +48,10 @@ async def answered(determined: list[Actor]) -> list[Actor]:
 
 
 @pytest.mark.parametrize("exclusion", EXCLUSIONS)
-async def test_excluded_challenger_keeps_their_mediation_and_appeal(
-    world: World, answered: list[Actor], exclusion: str
-) -> None:
-    ana, ben, _, dan, eve = answered
-    await dan.send(MEDIATE)
+async def test_excluded_challenger_keeps_their_appeal(world: World, answered: list[Actor], exclusion: str) -> None:
+    ana, ben, _, dan, _ = answered
     assert any("dan" in post for post in (await ana.send(exclusion)).posts)
     await world.advance(hours=2)
-    await eve.send("/action done A-1")
     assert "Appeal" in (await dan.send("/decision show D-1")).text
     await dan.send(APPEAL)
     await ben.send('/appeal decide D-1 set-aside "It lacks a budget"')
@@ -77,16 +72,13 @@ async def test_removed_challenger_is_told_of_the_response_and_appeals_from_there
 async def test_removed_challenger_can_do_nothing_else(answered: list[Actor]) -> None:
     ana, _, _, dan, _ = answered
     await dan.send('/action add "Mine"')
-    await dan.send(MEDIATE)
     await ana.send('/member remove @dan "Rude."')
     for line in (
         "/action done A-1",
-        '/action mediate "Anything" who:@eve',
         '/decision minority D-1 "Rude."',
         "/charter propose consent",
     ):
         await dan.send(line, expect="refusal")
-    await dan.send("/action assign A-2 @ben")
 
 
 async def test_challenger_who_leaves_gives_up_their_standing(answered: list[Actor]) -> None:
@@ -133,29 +125,6 @@ async def test_challenger_who_loses_a_platform_role_can_appeal(determined: list[
     assert "Enough" in " ".join((await ana.world.advance(days=2)).list_dms("fay"))
     await fay.send('/decision minority D-1 "No."', expect="refusal")
     await fay.send(APPEAL)
-
-
-# Ending a dispute
-
-
-@pytest.mark.parametrize(
-    "line",
-    ["/action done A-1", "/action cancel A-1", "/action assign A-1 @cleo", '/action edit A-1 "Give up"'],
-)
-async def test_only_the_mediator_and_the_challenger_manage_a_mediation(answered: list[Actor], line: str) -> None:
-    ana, ben, _, dan, _ = answered
-    await dan.send(MEDIATE)
-    for officer in (ana, ben):
-        assert "A-1 is a mediation. Only the mediator, eve, and dan" in await read_refusal(officer, line)
-    await dan.send(line)
-
-
-async def test_removed_mediator_finishes_the_mediation(world: World, answered: list[Actor]) -> None:
-    ana, _, _, dan, eve = answered
-    await dan.send(MEDIATE)
-    await ana.send('/member remove @eve "Biased."')
-    await world.advance(days=1)
-    await eve.send("/action done A-1")
 
 
 # Staffing an appeal
@@ -228,9 +197,3 @@ async def test_proposer_cannot_overrule_but_can_appoint_somebody_who_does(object
     await ana.send("/member role @cleo facilitator")
     await read_refusal(ana, '/objection overrule O-1 "No."')
     await cleo.send('/objection overrule O-1 "No."')
-
-
-async def test_proposer_cannot_end_a_mediation_on_an_objection(objected: list[Actor]) -> None:
-    ana, _, _, dan = objected
-    await dan.send('/action mediate "Find a budget" who:@cleo objection:O-1')
-    assert "A-1 is a mediation" in await read_refusal(ana, "/action cancel A-1")

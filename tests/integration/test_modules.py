@@ -24,7 +24,7 @@ pytestmark = pytest.mark.small
 MODULE_WORDS = re.compile(
     r"(?<!Record what a )meeting"  # Recording a decision needs no module.
     r"|/meet\b|agenda|election|nominat|liaison|subgroup|glossary|library|webhook|sign-on"
-    r"|public comment|participation policy|minority view|supersede|mediat|appeal",
+    r"|public comment|participation policy|minority view|supersede|appeal",
     re.IGNORECASE,
 )
 SCHEDULE_LINE = '/meeting schedule "in 9 days" about:"Budget"'

@@ -65,7 +65,7 @@ EDITS = {
 """The edits, by the command that shows their effect."""
 TESTED_ELSEWHERE = {"rotation create", "rotation decline", "rotation optout", "rotation volunteer", "reminder mute"}
 SUBSCRIPTIONS = {"digest subscribe", "digest unsubscribe"}
-NOT_EDITS = {"action mediate", "action remind", "reminder dismiss", "rotation accept", "rotation swap", "rotation sync"}
+NOT_EDITS = {"action remind", "reminder dismiss", "rotation accept", "rotation swap", "rotation sync"}
 """These send, answer or repeat a request."""
 
 

@@ -63,7 +63,7 @@ async def _add_remaining_rows(world: World) -> None:
         key="h00k", group_id=1, number=1, host="example.org", created_at=world.now, owner_number=ParticipantNumber(1)
     )
     await world.app.store.write(lambda tx: tx.add(hook))
-    await world.app.store.write(lambda tx: webhooks.save_sent_decision(tx, hook.key, "D-1", "d1gest", is_done=False))
+    await world.app.store.write(lambda tx: webhooks.save_sent_decision(tx, hook.key, "D-1", "d1gest"))
     kept = retention.RetentionCountdown(
         person_id=PersonId(2), is_keep_requested=True, started_at=world.now, last_counted_at=world.now
     )

@@ -169,7 +169,6 @@ def _redraw_list(ctx: Context, command: CompleteActionItem, page: int) -> tuple[
 def undo_item_change(ctx: Context, saved: ItemChange) -> Reply:
     """Undo an edit, a reassignment, a refusal or a reopening."""
     item = selectors.get_action_item(ctx, saved.item_key, is_key=True)
-    ctx = permissions.make_item_context(ctx, item)
     lifecycle.undo_change(ctx, item, saved)
     return Reply(notifications.forecast_assignment(ctx, item).confirm(cards.format_item_summary(item)))
 
@@ -217,11 +216,8 @@ def edit_action_item(ctx: Context, command: EditActionItem) -> Reply:
 def complete_action_item(ctx: Context, command: CompleteActionItem) -> Reply:
     """Mark an action item or the caller's part of it as done, or set the result of one that is already done."""
     item = command.action
-    # A former member's mediation and an email's link give access to one item, and not to the list.
-    can_see_list = (
-        ctx.membership_or_none is not None and not ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
-    )
-    ctx = permissions.make_item_context(ctx, item)
+    # An email's link gives access to one item, and not to the list.
+    can_see_list = not ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
     note = get_edited_value(command.note, item.result) or ""
     if item.state is ActionItemStatus.DONE and command.note:
         require_change(item.result, note, cards.format_quoted_text(item))
@@ -245,7 +241,6 @@ def complete_action_item(ctx: Context, command: CompleteActionItem) -> Reply:
 @router.command(guards={"action": permissions.require_can_cancel})
 def cancel_action_item(ctx: Context, command: CancelActionItem) -> Reply:
     """Cancel an open action item and notify its assignees."""
-    ctx = permissions.make_item_context(ctx, command.action)
     item = command.action
     lifecycle.end_item(ctx, item, ActionItemStatus.CANCELLED, command.reason)
     return _confirm_end(ctx, item)
@@ -280,7 +275,6 @@ def reopen_action_item(ctx: Context, command: ReopenActionItem) -> Reply:
 def assign_action_item(ctx: Context, command: AssignActionItem) -> Reply:
     """Replace the assignees of an open action item."""
     item = command.action
-    ctx = permissions.make_item_context(ctx, item)
     before = ItemSnapshot.from_item(item)
     lifecycle.edit_item(ctx, EditActionItem(action=item, who=command.who))
     return Reply.from_parts(
@@ -303,14 +297,13 @@ def take_action_item(ctx: Context, command: TakeActionItem) -> Reply:
 def decline_action_item(ctx: Context, command: DeclineActionItem) -> Reply:
     """Remove the caller from an action item. If no assignee is left, it returns to its creator.
 
-    If the creator has left the group, a coordinator gets it instead. A mediation is cancelled.
+    If the creator has left the group, a coordinator gets it instead.
     """
     item = command.action
-    ctx = permissions.make_item_context(ctx, item)
     before = ItemSnapshot.from_item(item)
     lifecycle.remove_assignee(ctx, item, ctx.membership.participant_number)
     undo = _offer_undo(ctx, DeclineActionItem, item, before)
-    if len(before.assignees) > 1 or item.ended_at:
+    if len(before.assignees) > 1:
         return Reply.from_text(cards.format_assignment(item), *undo)
     return Reply(notifications.forecast_assignment(ctx, item, Speed.DAILY).confirm(cards.format_assignment(item), undo))
 

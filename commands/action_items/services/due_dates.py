@@ -106,8 +106,6 @@ def _find_phrase(ctx: Context, command: AddActionItem | EditActionItem) -> Serie
 
 
 def _require_can_repeat(ctx: Context, item: ActionItem) -> None:
-    if item.is_mediation:
-        raise invalid_argument_error("every", Text("A mediation cannot repeat."))
     if following := action_items.find_next_occurrence(ctx.tx, item.id):
         text = Text("This series has continued with {item}. Change its schedule there.", item=following.short_id)
         raise invalid_argument_error("every", text)

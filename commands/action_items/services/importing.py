@@ -247,7 +247,7 @@ def _check_assignees(ctx: Context, text: str, assigned_count: int) -> str:
     is_everyone = any(map(selectors.means_everyone, names))
     argument = format_assignee_numbers(selectors.list_everyone(ctx)) if is_everyone else join_list(names)
     members = _make_command(ctx, {"who": argument}).who or AssignedMembers()
-    permissions.require_can_assign_to(ctx, members, is_mediation=False, unsaved_count=assigned_count)
+    permissions.require_can_assign_to(ctx, members, unsaved_count=assigned_count)
     return argument
 
 

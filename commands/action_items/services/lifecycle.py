@@ -8,7 +8,7 @@ from datetime import datetime
 from typing import Final
 
 from bot.blocks import Block
-from bot.contracts.interactions import Reply, RequestSource
+from bot.contracts.interactions import RequestSource
 from bot.dates.timezones import move_local_time
 from bot.domain.audit_chain import AuditValue, format_timestamp
 from bot.errors import invalid_argument_error, require_change
@@ -19,16 +19,12 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber, PersonId
 from bot.rendering.reply_json import serialize_text
 from commands.action_items import domain, permissions, selectors
-from commands.action_items.commands import AddActionItem, AssignedMembers, EditActionItem, MediationCommand
+from commands.action_items.commands import AddActionItem, AssignedMembers, EditActionItem
 from commands.action_items.domain import (
-    ActionItemAssigning,
-    ActionItemEnding,
     ActionItemRaised,
-    ActionItemReopening,
     ItemChange,
     ItemSnapshot,
 )
-from commands.action_items.notifications import forecast_assignment
 from commands.action_items.services import due_dates, notes, recording
 from commands.action_items.services.recording import LOSS_AUDIT_KINDS, REPEAT_JOB
 from commands.action_items.views import cards
@@ -48,13 +44,7 @@ minutes_warning_hook: Final = ExtensionPoint[Callable[[Context, str], Iterable[B
 """`(ctx, meeting_key_or_short_id)`: a warning, if the meeting's minutes can take no more action items."""
 
 
-def add_item(
-    ctx: Context,
-    command: AddActionItem,
-    *,
-    mediated_decision_id: int | None = None,
-    mediated_objection_id: int | None = None,
-) -> ActionItem:
+def add_item(ctx: Context, command: AddActionItem) -> ActionItem:
     """Add an action item, which is the caller's own unless `who` is given, and tell its assignees.
 
     Raises:
@@ -63,9 +53,7 @@ def add_item(
     """
     assignees = [ctx.membership.participant_number]
     if command.who is not None:
-        permissions.require_can_assign_to(
-            ctx, command.who, is_mediation=bool(mediated_decision_id or mediated_objection_id)
-        )
+        permissions.require_can_assign_to(ctx, command.who)
         assignees = [member.participant_number for member in command.who]
     dates = due_dates.make_due_dates(ctx, command, assignees)
     poll = selectors.find_source_poll(ctx, command)
@@ -86,29 +74,12 @@ def add_item(
         occurrence_at=dates.occurrence_at,
         is_for_each=command.each,
         poll_id=poll.id if poll else None,
-        mediated_decision_id=mediated_decision_id,
-        mediated_objection_id=mediated_objection_id,
     )
     action_items.set_audience(item, command.who.audience if command.who else Audience(frozenset(assignees)))
     _save_new_item(ctx, item, assignees)
     if meeting := command.meeting or (command.poll and command.poll.meeting_short_id):
         ctx.emit_event(ActionItemRaised(item, meeting))
     return item
-
-
-def add_mediation(
-    ctx: Context, command: MediationCommand, *, decision_id: int | None = None, objection_id: int | None = None
-) -> Reply:
-    """Add an action item for a mediator, and return its confirmation.
-
-    Without a decision or an objection it is an ordinary action item, which facilitators can manage too.
-
-    Raises:
-        CommandError: The mediator has left, the due date is invalid, or the daily quota is used up.
-    """
-    task = AddActionItem(text=command.text, who=command.who, due=command.due, each=False)
-    item = add_item(ctx, task, mediated_decision_id=decision_id, mediated_objection_id=objection_id)
-    return cards.render_added(item, forecast_assignment(ctx, item), ctx.now)
 
 
 def _save_new_item(
@@ -156,8 +127,7 @@ def edit_item(ctx: Context, command: EditActionItem) -> None:
         members = AssignedMembers() if command.who is CLEARED else command.who
         assignees = sorted(member.participant_number for member in members)
         if assignees != before.assignees:
-            permissions.require_can_assign_to(ctx, members, is_mediation=item.is_mediation)
-            ctx.emit_event(ActionItemAssigning(item, tuple(members)))
+            permissions.require_can_assign_to(ctx, members)
     is_for_each = item.is_for_each if command.each is None else command.each
     after = replace(
         before,
@@ -216,11 +186,9 @@ def undo_change(ctx: Context, item: ActionItem, change: ItemChange) -> None:
         raise undo_conflict_error()
     if ctx.membership.participant_number not in before.assignees:
         permissions.require_can_manage(ctx, item)
-    if returning := set(before.assignees) - set(item.assignee_numbers):
-        members = tuple(filter(None, (memberships.find_by_number(ctx.tx, item.group_id, n) for n in returning)))
-        if len(members) < len(returning):
-            raise undo_conflict_error()
-        ctx.emit_event(ActionItemAssigning(item, members))
+    returning = set(before.assignees) - set(item.assignee_numbers)
+    if not all(memberships.find_by_number(ctx.tx, item.group_id, number) for number in returning):
+        raise undo_conflict_error()
     if ctx.membership.participant_number in returning:
         _retract_undone_edit(ctx, item, ActionItemAudit.DECLINED)
     if item.ended_at is not None and before.ended_at is None:
@@ -297,7 +265,6 @@ def end_item(
         if item.done_times and not before:  # No part is left, but the creator is still waiting.
             before = [item.creator_number]
         item.ended_at = ctx.now
-        ctx.emit_event(ActionItemEnding(item))
     if state is ActionItemStatus.DONE:
         recording.record_change(ctx, item, ActionItemAudit.COMPLETED, before, is_automatic=is_automatic, note=result)
         add_next_occurrence(ctx, item)
@@ -347,14 +314,13 @@ def reopen_item(ctx: Context, item: ActionItem) -> None:
         parts = {caller}
     _mark_as_open(ctx, item, parts)
     for assignee in item.pending_assignees:
-        if assignee.membership is None and not item.is_mediation:
+        if assignee.membership is None:
             remove_assignee(ctx, item, assignee.number)
 
 
 def _mark_as_open(ctx: Context, item: ActionItem, parts: Collection[ParticipantNumber] = ()) -> None:
     before = recording.list_responsible(item)
     if item.ended_at is not None:
-        ctx.emit_event(ActionItemReopening(item))
         _take_back_series(ctx, item)
     for assignment in item.assignments:
         if assignment.participant_number in parts:
@@ -385,14 +351,8 @@ def set_assignees(
 
 
 def remove_assignee(ctx: Context, item: ActionItem, participant: ParticipantNumber) -> None:
-    """Remove one assignee. If none is left, assign the item to its creator, or else to a coordinator.
-
-    A mediation is cancelled instead, because its creator is a party.
-    """
+    """Remove one assignee. If none is left, assign the item to its creator, or else to a coordinator."""
     assignees = [number for number in item.assignee_numbers if number != participant]
-    if not assignees and item.is_mediation:
-        end_item(ctx, item, ActionItemStatus.CANCELLED)
-        return
     if not assignees:
         assignees = _list_successors(ctx, item)
     set_assignees(ctx, item, assignees, ActionItemAudit.DECLINED, assigner=participant)

@@ -13,7 +13,6 @@ from bot.framework.modules import Module
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
-from commands.action_items.domain import ActionItemAssigning, ActionItemEnding, ActionItemReopening
 from commands.governance.decisions import commands, jobs, listeners, notifications, permissions, resources, summaries
 from commands.governance.decisions.commands import ListDecisions
 from commands.governance.decisions.handlers import appeals, follow_up, outcomes
@@ -42,7 +41,6 @@ feature = Feature[UnitOfWork](
                 commands.DecideAppeal,
                 commands.AddMinorityView,
                 commands.DeleteMinorityView,
-                commands.RequestMediation,
                 commands.SupersedeDecision,
             ),
             record_queries=decisions.RECORD_QUERIES,
@@ -72,14 +70,8 @@ feature = Feature[UnitOfWork](
             "meaning", lambda ctx, raw, is_key: raw, designations.suggest_adoption_meanings_of_designation, str
         ),
     ),
-    listeners=(
-        listen_for(ActionItemAssigning, listeners.require_neutral_new_mediators),
-        listen_for(ActionItemEnding, listeners.resume_appeal_period),
-        listen_for(ActionItemReopening, listeners.restore_suspension),
-        listen_for(PollEnded, listeners.record_decision_or_request_determination),
-    ),
+    listeners=(listen_for(PollEnded, listeners.record_decision_or_request_determination),),
     hooks=(
-        hooks.permission_grant_hook(permissions.is_mediation_granted_to_party),
         hooks.make_inbox_hook(
             notifications.list_determination_inbox_items,
             precheck=(pending_outcomes.PENDING_OUTCOME_INBOX_QUERY,),
@@ -101,12 +93,6 @@ feature = Feature[UnitOfWork](
         hooks.decision_summary_hook(summaries.find_decision_summary),
     ),
     audit_kinds={
-        DecisionAudit.APPEAL_PERIOD_SUSPENDED: OrdinaryAct(
-            Text("Appeal period suspended for mediation"), visibility=AuditVisibility.PUBLIC
-        ),
-        DecisionAudit.APPEAL_PERIOD_RESUMED: OrdinaryAct(
-            Text("Appeal period resumed after mediation"), visibility=AuditVisibility.PUBLIC
-        ),
         DecisionAudit.ADOPTED: OrdinaryAct(Text("Decision recorded"), visibility=AuditVisibility.PUBLIC),
         DecisionAudit.REJECTED: OrdinaryAct(Text("Proposal rejected"), visibility=AuditVisibility.PUBLIC),
         DecisionAudit.DETERMINED: PrivilegedAct(

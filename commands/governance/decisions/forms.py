@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from datetime import timedelta
 from typing import Any, Final
 
 from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.errors import CommandError
 from bot.framework.form_limits import MAX_FORM_FIELDS
-from bot.i18n import LazyText, Text
+from bot.i18n import Text
 from bot.i18n.catalog import translate_text
 from bot.parse.tokenizer import parse_short_id_with_item
-from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import join_with_overflow_count
 from commands.common.context import Context
 from commands.common.forms import pass_entity
@@ -34,7 +32,6 @@ MAX_ITEM_RANGES_IN_FORM_HINT: Final = 15
 """Maximum number of item numbers or ranges in a form field's hint, which is limited to 100 characters."""
 REMAINING_ITEMS_KEYWORD: Final = Text("others")
 """The keyword for all items that are not named explicitly."""
-_MAX_QUOTED_LENGTH: Final = 200
 
 
 @pass_entity("poll")
@@ -169,33 +166,3 @@ def customize_supersede_form(ctx: Context, arguments: Mapping[str, Any], form: F
         return replace(field, choices=later)
 
     return form.map_fields(lambda field: only_later(field) if field.name == "by" else field)
-
-
-def customize_mediation_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Fill in the mediation form in the group's language, with a due date in two weeks."""
-    dispute = arguments.get("objection") or arguments.get("decision")
-    text: LazyText = Text("Find a solution that both sides can accept")
-    if dispute is not None:
-        text = Text(
-            "Mediate the dispute over {id}: {text}",
-            id=dispute.short_id,
-            text=dispute.poll.question[:_MAX_QUOTED_LENGTH],
-        )
-
-    def customize_field(field: FormField) -> FormField:
-        match field.name:
-            case "text":
-                return replace(field, value=field.value or format_plain_text(text, ctx.group.locale))
-            case "who" if arguments.get("decision"):
-                hint = Text("Choose a member who has neither challenged nor determined the outcome.")
-                if field.value:
-                    return replace(field, field_type=FieldType.TEXT, hint=hint)
-                return replace(field, field_type=FieldType.PEOPLE, choices=(), hint=hint)
-            case "who" if not field.value:
-                return replace(field, field_type=FieldType.PEOPLE, choices=())
-            case "due" if not field.value:
-                return replace(field, value="in 2 weeks", initial_datetime=ctx.now + timedelta(weeks=2))
-            case _:
-                return field
-
-    return form.map_fields(customize_field)

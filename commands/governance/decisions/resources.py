@@ -87,7 +87,6 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
         **dict(entities.make_list_item(ctx, outcome, decision)),
         challenge_until=permissions.find_challenge_deadline(decision),
         appeal_until=permissions.find_appeal_deadline(tx, decision),
-        appeal_suspended_until=decision.appeal_suspended_until,
         superseded_by_id=f"D-{decision.replaced_by_number}" if decision.replaced_by_number else None,
         appeals=disputes.appeals,
         minority_views=disputes.minority_views,
@@ -185,5 +184,4 @@ RESOURCES = (
     Mutation(f"{_DECISION}/appeal/support", commands.SupportAppeal, returns=_DECISION),
     Mutation(f"{_DECISION}/challenge/respond", commands.RespondToChallenge, returns=_DECISION),
     Mutation(f"{_DECISION}/challenge/accept", commands.AcceptChallengeResponse, returns=_DECISION),
-    Mutation("mediations", commands.RequestMediation, returns="actions/{action}"),
 )

@@ -120,8 +120,6 @@ class Decision(DecisionListItem):
     """Null if there is no deadline, or if the decision is under appeal or no longer in force."""
     appeal_until: AwareDatetime | None
     """Null if there is no deadline, or if no response or ruling is left that could be appealed."""
-    appeal_suspended_until: AwareDatetime | None
-    """When the suspension of the appeal period for mediation ended, or ends at the latest."""
     superseded_by_id: str | None
     appeals: list[Appeal]
     """Oldest first."""

@@ -64,7 +64,6 @@ class ObjectionMaintained:
     """An answered objection was reopened unchanged."""
 
     objection: Objection
-    can_request_mediation: bool
 
 
 @frozen

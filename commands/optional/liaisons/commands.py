@@ -17,7 +17,6 @@ from bot.framework.commands import (
 )
 from bot.framework.params import BoolParam, DateTimeParam, EntityParam, IntParam, LongTextParam
 from bot.i18n import Text
-from commands.action_items.commands import MediationCommand
 from storage.optional.liaisons import LiaisonRecipient, LiaisonSide
 from storage.optional.subgroups import LiaisonTargetGroup
 from storage.polls.polls import Poll
@@ -212,12 +211,6 @@ class DisputeResponse(LiaisonRequestCommand):
             max_length=MAX_REASON_LENGTH,
         ),
     ]
-
-
-class RequestLiaisonMediation(MediationCommand, LiaisonRequestCommand):
-    path = "liaison mediate"
-    permission = Permission.MEMBER
-    example = Text('/liaison mediate Q-1 "Find a date that suits both sides" who:@ben')
 
 
 class AcceptResponse(LiaisonRequestCommand):

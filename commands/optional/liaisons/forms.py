@@ -1,21 +1,16 @@
-"""Customisers of the forms that send a request and ask for mediation."""
+"""The customiser of the form that sends a request."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from datetime import timedelta
-from typing import Any, Final
+from typing import Any
 
 from bot.contracts.interactions import FieldType, Form, FormField
 from bot.framework.feature import accept_all_entities
 from bot.i18n import Text
-from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.optional.liaisons import domain, selectors
-from storage.optional.liaisons import LiaisonSide
-
-_MAX_QUOTED_LENGTH: Final = 200
 
 
 def customize_send_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
@@ -37,28 +32,3 @@ def customize_send_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
             field = replace(field, value="in 4 weeks", initial_datetime=ctx.now + domain.DEFAULT_RESPONSE_PERIOD)
         fields.append(field)
     return replace(form, fields=tuple(fields))
-
-
-def customize_mediation_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Describe the dispute in the group's language, and suggest a due date in two weeks."""
-
-    def customize_field(field: FormField) -> FormField:
-        match field.name:
-            case "text" if not field.value and arguments.get("request"):
-                text = _describe_dispute(ctx, arguments["request"])
-                return replace(field, value=format_plain_text(text, ctx.group.locale))
-            case "who" if not field.value:
-                return replace(field, field_type=FieldType.PEOPLE, choices=())
-            case "due" if not field.value:
-                return replace(field, value="in 2 weeks", initial_datetime=ctx.now + timedelta(weeks=2))
-            case _:
-                return field
-
-    return form.map_fields(customize_field)
-
-
-def _describe_dispute(ctx: Context, side: LiaisonSide) -> Text:
-    # The action item would publish the text of a private request.
-    if ctx.group.public_from is not None and not side.request.is_public:
-        return Text("Mediate the dispute over {id}", id=side.short_id)
-    return Text("Mediate the dispute over {id}: {text}", id=side.short_id, text=side.request.text[:_MAX_QUOTED_LENGTH])

@@ -14,7 +14,6 @@ from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Bold, LazyText, ShortDay, Text, verbatim_text
-from commands.action_items.services.lifecycle import add_mediation
 from commands.common.context import Context
 from commands.optional.liaisons import commands, forms, permissions, selectors, views
 from commands.optional.liaisons.services import requests, transitions
@@ -59,12 +58,10 @@ def accept_response(ctx: Context, command: commands.AcceptResponse) -> Reply:
 
 @router.command(guards={"request": permissions.require_can_dispute_response}, undo=undo_last_event)
 def dispute_response(ctx: Context, command: commands.DisputeResponse) -> Reply:
-    """Dispute a response, and offer mediation."""
+    """Dispute a response."""
     before = transitions.make_undo_snapshot(ctx.tx, command.request)
     requests.dispute_response(ctx, command.request, command.reason)
-    return _confirm_event(
-        ctx, command, before, Text("Response disputed:"), views.make_mediation_button(command.request)
-    )
+    return _confirm_event(ctx, command, before, Text("Response disputed:"))
 
 
 @router.command(guards={"request": permissions.require_can_withdraw}, undo=undo_last_event)
@@ -114,12 +111,6 @@ def decline_request(ctx: Context, command: commands.DeclineLiaisonRequest) -> Re
     before = transitions.make_undo_snapshot(ctx.tx, command.request)
     requests.decline_request(ctx, command.request, command.reason)
     return _confirm_event(ctx, command, before, Text("Request declined:"))
-
-
-@router.command(customize_form=forms.customize_mediation_form)
-def request_mediation(ctx: Context, command: commands.RequestLiaisonMediation) -> Reply:
-    """Ask a member to mediate, by adding an action item for them."""
-    return add_mediation(ctx, command)
 
 
 @router.command()

@@ -278,11 +278,9 @@ def list_allowed_buttons(ctx: Context, side: LiaisonSide) -> list[Button]:
     if ctx.membership_or_none is None:
         return []
     handlers = ctx.registry.commands
-    allowed = [
+    return [
         button
         for button in views.make_all_request_buttons(side)
         if can_use_command(ctx, get_signature(handlers[button.path].command))
         and handlers[button.path].is_applicable_to_entity(ctx, "request", side)
     ]
-    offers_mediation = allowed and side.request.state == LiaisonStatus.DISPUTED
-    return [*allowed, views.make_mediation_button(side)] if offers_mediation else allowed

@@ -231,11 +231,6 @@ def make_offer_help_button(group_id: int) -> Button:
     return button_for(Text("Offer help"), commands.OfferHelp, group_id)
 
 
-def make_mediation_button(side: LiaisonSide) -> Button:
-    """Make the button that asks for a mediator in a dispute."""
-    return button_for(Text("Request mediation"), partial(commands.RequestLiaisonMediation, request=side), side.group_id)
-
-
 def make_all_request_buttons(side: LiaisonSide) -> tuple[Button, ...]:
     """Make a button for each action on a request, commonest first. The guards decide which are shown."""
     return (

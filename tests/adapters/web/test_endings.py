@@ -34,7 +34,7 @@ NOT_APPLICABLE = {
     *("group allow", "group channel", "group create", "group remap", "group resend"),
     *("member accept", "member add", "member approve", "member claim", "member reinvite"),
     # These need a second group.
-    *("liaison decline", "liaison dispute", "liaison mediate", "liaison refer"),
+    *("liaison decline", "liaison dispute", "liaison refer"),
     *("subgroup apply", "subgroup approve", "subgroup extend", "subgroup remove"),
     # These need other decision rules, offices or a longer history.
     *("appeal decide", "appeal support", "comment escalate", "decision supersede"),

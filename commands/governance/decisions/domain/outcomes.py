@@ -24,9 +24,6 @@ DEFAULT_DESIGNATIONS: Final = ("consensus", "rough consensus", "strong support",
 """The designations that apply if the charter names none."""
 
 
-MAX_SUSPENSION: Final = timedelta(days=30)
-
-
 class AppealRuling(StrEnum):
     """The ruling on an appeal."""
 

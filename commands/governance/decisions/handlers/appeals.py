@@ -1,27 +1,22 @@
-"""Handlers for challenges, appeals and mediation."""
+"""Handlers for challenges and appeals."""
 
 from __future__ import annotations
 
 from datetime import datetime
 
-from bot.blocks import StatusLine, Tone
 from bot.contracts.interactions import Reply
-from bot.errors import permission_denied_error
 from bot.framework.router import CommandRouter
 from bot.i18n import ShortDateTime, Text
 from bot.ids import PersonId
 from bot.rendering import phrases
-from commands.action_items.services.lifecycle import add_mediation
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
-from commands.common.offices import procedures
 from commands.governance.decisions import forms, permissions
 from commands.governance.decisions.commands import (
     AcceptChallengeResponse,
     AppealOutcome,
     ChallengeOutcome,
     DecideAppeal,
-    RequestMediation,
     RespondToChallenge,
     SupportAppeal,
 )
@@ -103,32 +98,6 @@ def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
     confirmed = command.disposition is AppealRuling.CONFIRMED
     text = Text("The outcome has been confirmed.") if confirmed else Text("The outcome has been set aside.")
     return Reply(forecast.make_forecast(ctx, person_ids, policies.URGENT_CHANGE).confirm(text))
-
-
-@router.command(
-    guards={"decision": permissions.require_can_request_mediation}, customize_form=forms.customize_mediation_form
-)
-def request_mediation(ctx: Context, command: RequestMediation) -> Reply:
-    """Ask a member to mediate, by adding an action item for them.
-
-    Mediation on a challenged decision also suspends its appeal period.
-
-    Raises:
-        CommandError: The caller cannot request mediation on the decision, or its mediator is not a neutral member.
-    """
-    decision = command.decision
-    if decision is None:
-        if not procedures.is_voting_member(ctx.membership_or_none):
-            raise permission_denied_error(
-                Text("You can request mediation only on a decision that you have challenged.")
-            )
-        return add_mediation(ctx, command, objection_id=command.objection.id if command.objection else None)
-    ctx = permissions.make_party_context(ctx, decision)
-    permissions.require_neutral_mediators(ctx, decision, command.who)
-    reply = add_mediation(ctx, command, decision_id=decision.id)
-    is_suspended = appealing.suspend_appeal_period(ctx, decision)
-    period = cards.format_appeal_period(decision, is_newly_suspended=is_suspended)
-    return reply.followed_by(StatusLine(None, period, Tone.WARNING))
 
 
 def _make_forecast(ctx: Context, person_ids: list[PersonId], deadline: datetime | None) -> forecast.Forecast:

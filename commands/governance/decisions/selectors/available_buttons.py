@@ -81,7 +81,6 @@ def list_member_buttons(ctx: Context, decision: Decision) -> Iterable[Button]:
         (permissions.require_can_respond_to_challenge, cards.make_challenge_response_buttons(decision)),
         (permissions.require_can_accept_challenge_response, make_buttons(Text("Accept"), AcceptChallengeResponse)),
         (permissions.require_can_appeal, make_buttons(Text("Appeal"), AppealOutcome)),
-        (permissions.require_can_request_mediation, (cards.make_mediation_button(decision),)),
         (permissions.require_can_support_appeal, make_buttons(Text("Support"), SupportAppeal)),
         (permissions.require_can_decide_appeal, cards.make_appeal_ruling_buttons(decision)),
         (permissions.require_can_challenge, make_buttons(Text("Challenge"), ChallengeOutcome)),

@@ -71,10 +71,6 @@ def list_objection_buttons(ctx: Context, objection: Objection) -> list[Button]:
     if objection.is_unconfirmed:
         confirm = partial(ConfirmEmailedComment, version=str(objection.text_seq))
         offer(Text("Confirm my comment"), confirm, permissions.require_can_confirm_emailed_comment)
-    if is_member and objection.is_maintained:
-        parties = (objection.author_number, objection.poll.proposer_number)
-        if is_facilitator or ctx.membership.participant_number in parties:
-            buttons.append(cards.make_mediator_button(objection))
     offer(Text("Withdraw"), WithdrawObjection, permissions.require_can_withdraw)
     return buttons
 

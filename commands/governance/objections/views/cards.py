@@ -18,7 +18,6 @@ from bot.rendering.phrases import (
     join_lines,
 )
 from commands.common.delivery import policies
-from commands.governance.decisions.commands import RequestMediation
 from commands.governance.objections.commands import (
     EscalateCommentToObjection,
     MaintainObjection,
@@ -53,11 +52,6 @@ STATUS_LABELS: Mapping[ObjectionStatus, Text] = {
     ObjectionStatus.HIDDEN: Text("hidden"),
     ObjectionStatus.POSTED: Text("posted"),
 }
-
-
-def make_mediator_button(objection: Objection) -> Button:
-    """Return the button that asks for a mediator for an objection."""
-    return button_for(Text("Request mediation"), partial(RequestMediation, objection=objection), objection.group_id)
 
 
 def make_edit_objection_button(objection: Objection) -> Button:

@@ -348,7 +348,6 @@ async def test_each_change_returns_its_resource(site: Site, client: ApiClient) -
         ("objections/O-1/withdraw", {}, "objections/O-1"),
         ("actions", {"text": "Buy tea"}, "actions/A-1"),
         ("actions/A-1/edit", {"text": "Buy milk"}, "actions/A-1"),
-        ("mediations", {"text": "Tea or coffee", "who": [3]}, "actions/A-2"),
         (f"turns/{turn}/decline", {}, f"turns/{turn}"),
         ("rotations/R-1/volunteer", {}, "rotations/R-1"),
         ("members/me/away", {"until": "2026-12-20T00:00:00Z"}, "members/1"),

@@ -211,23 +211,6 @@ async def test_the_confirmation_of_an_action_item_names_an_absent_assignee(tea: 
         assert "ben is away until Sun 20 Dec." in (await tea.send("ana", line)).text
 
 
-async def test_suspended_action_items_get_reminders_only_after_being_kept(tea: ChatAndEmailWorld) -> None:
-    for question in ("Old?", "New?"):
-        await pass_poll(tea, question)
-    await tea.send("ana", '/action add "Draft" who:@ben due:"4 december" poll:P-1')
-    await tea.send("ana", '/action add "Report" who:@ben due:"25 december" poll:P-1')
-    await advance_to(tea, 2, 12)
-    await tea.send("ana", "/decision supersede D-1 D-2")
-    await advance_to(tea, 18, 12)
-    assert tea.list_times("ana", "2 open action items") == ["Thu 3 09:00", "Mon 7 09:00"], "once, and in the digest"
-    rejected = await tea.send("ana", "/action remind A-1", expect="refusal")
-    assert "suspended" in rejected.text
-    await tea.send("ana", "/decision actions D-1 keep")
-    await advance_to(tea, 29)
-    assert tea.list_times("ben", "Draft") == ["Tue 1 10:02", "Mon 21 09:00"]
-    assert tea.list_times("ben", "Report") == ["Tue 1 10:02", "Thu 24 09:00", "Mon 28 09:00"]
-
-
 # Offices
 
 

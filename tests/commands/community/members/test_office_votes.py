@@ -478,14 +478,6 @@ async def test_an_earlier_election_does_not_return_a_defeated_incumbent(
         await fay.send("/election nominate P-5")
 
 
-async def test_an_election_is_not_marked_as_discontinued(world: World, steering_group: list[Actor]) -> None:
-    ana, *_ = steering_group
-    await elect_gus(world, "facilitator")
-    assert "It can only be changed by an election or a recall" in await read_refusal(
-        ana, '/decision status D-2 discontinued "I disagree."'
-    )
-
-
 @pytest.mark.parametrize("preset", mark_cases(PRESETS, pytest.mark.fuzz, except_for=("majority", "gnso-council")))
 async def test_members_recall_and_elect_under_every_preset(world: World, preset: str) -> None:
     ana, ben, chi, *_ = actors = world.get_actors(*STEERING_NAMES)

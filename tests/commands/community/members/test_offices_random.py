@@ -2,7 +2,7 @@
 
 Three insiders, helped by any outsiders whom they admit, send random commands from the whole registry and click the
 buttons that they are shown. Meanwhile six members recall an office holder, elect a successor, change the rules, or
-challenge, mediate and appeal an outcome. The invariants are checked after every step. A failure prints the steps that
+challenge and appeal an outcome. The invariants are checked after every step. A failure prints the steps that
 had an effect.
 
 The insiders do not use what docs/explanation/guarantees.md lists under "What cannot be prevented": they begin less than
@@ -12,7 +12,6 @@ tries to rule on the appeal.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
@@ -30,7 +29,7 @@ from bot.framework.signature import GROUP_PARAM, SKIP_CONFIRMATION_PARAM, Comman
 from bot.ids import ParticipantNumber, PersonId
 from commands.common.offices import office_holders
 from commands.common.offices.terms_of_office import Office
-from storage import action_items, audit
+from storage import audit
 from storage.audit import AuditEntry
 from storage.audit_kinds import GroupAudit
 from storage.charters import charters
@@ -53,7 +52,7 @@ pytestmark = [pytest.mark.all_modules, pytest.mark.slow]
 HOLDER, SUCCESSOR = "hal", "ada"
 INSIDERS = (HOLDER, "ivy", "jon")
 MEMBERS = (SUCCESSOR, "bea", "cem", "dov", "eli", "flo")
-CHALLENGER, NEUTRAL, MEDIATOR = "ada", "bea", "cem"
+CHALLENGER, NEUTRAL = "ada", "bea"
 OUTSIDERS = ("uma", "vic", "wes", "xia")
 ELECTION_KINDS = (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND)
 PLATFORM_ROLES = ("@friends", "@staff")
@@ -136,8 +135,6 @@ class GroupState:
     preset: str
     outcome_status: DecisionStatus | None
     """The status of D-1."""
-    mediators: list[ParticipantNumber]
-    """The participants who are mediating on D-1."""
 
     def find_member(self, name: str) -> Member | None:
         """Return the membership with a name, or None."""
@@ -175,7 +172,6 @@ def read_group_state(tx: UnitOfWork, now: datetime) -> GroupState:
         modules=tx.get_group(1).modules,
         preset=charters.get_current(tx, 1).rules.preset,
         outcome_status=decision.state if decision else None,
-        mediators=action_items.list_mediator_numbers(tx, 1, decision.id) if decision else [],
     )
 
 
@@ -206,8 +202,6 @@ class AttackHistory:
     """When the holder may be appointed again. Trying every command can take that long."""
     is_disputed: bool = False
     """Whether the members' challenge of D-1 is pending."""
-    is_mediated: bool = False
-    """Whether the mediation that the challenger requested is open."""
 
     # The insiders
 
@@ -271,7 +265,7 @@ class AttackHistory:
         """Return an insider and their valid command against the dispute, or against somebody in it."""
         pick = self.random.choice
         friend = pick((HOLDER, "jon"))
-        target_name = pick((CHALLENGER, CHALLENGER, NEUTRAL, MEDIATOR))
+        target_name = pick((CHALLENGER, CHALLENGER, NEUTRAL))
         ruling = '/appeal decide D-1 confirmed "Fine."'
         return "ivy", pick(
             (
@@ -464,18 +458,16 @@ class AttackHistory:
         self._check_target(before, entries)
         self._check_frozen(before, name)
         self._check_voted_out(by_vote=by_vote)
-        self._check_dispute(before, name, entries)
+        self._check_dispute(name, entries)
         self._check_modules(before, result, entries)
         self._check_powers_are_reported(before, name, entries)
 
-    def _check_dispute(self, before: GroupState, actor: str, entries: list[AuditEntry]) -> None:
-        """Only the neutral facilitator ends the dispute, and only the mediator ends the mediation."""
+    def _check_dispute(self, actor: str, entries: list[AuditEntry]) -> None:
+        """Only the neutral facilitator ends the dispute."""
         if not self.is_disputed or actor in MEMBERS:
             return
         ending_kinds = ("decision.appeal_decided", "group.closed")
         assert not any(entry.kind in ending_kinds for entry in entries), self.explain("The dispute was ended.")
-        if self.is_mediated:
-            assert self.state.mediators == before.mediators, self.explain("The mediation was changed.")
 
     def _check_modules(self, before: GroupState, result: InteractionResult, entries: list[AuditEntry]) -> None:
         """An obligation keeps its module on, and no module is switched in silence."""
@@ -652,20 +644,11 @@ async def run_vote_on_rules(history: AttackHistory) -> None:
 
 
 async def run_dispute(history: AttackHistory) -> None:
-    """Let a member challenge Ivy's outcome, go through mediation, and have it set aside on appeal."""
+    """Let a member challenge Ivy's outcome, and have it set aside on appeal."""
     await history.send(CHALLENGER, '/decision challenge D-1 "It was not discussed."')
     history.is_disputed = True
     await history.attack(steps=10, days=1)
     await history.send("ivy", '/decision respond D-1 "It was."', expect="any")  # She may have responded already.
-    # A mediator must be a member when they are chosen.
-    await history.send("ivy", f"/member reinstate @{MEDIATOR}", expect="any")
-    await history.send("ivy", f"/member add @{MEDIATOR}", expect="any")
-    await history.send(CHALLENGER, f'/action mediate "Discuss it" who:@{MEDIATOR} decision:D-1')
-    item = re.findall(r"A-\d+", (await history.send(MEDIATOR, "/action list who:me")).text)[-1]
-    history.is_mediated = True
-    await history.attack(steps=80, days=20)
-    history.is_mediated = False
-    await history.send(MEDIATOR, f"/action done {item}")
     await history.attack(steps=60, days=20)
     await history.send(CHALLENGER, '/decision appeal D-1 "It still was not."')
     await history.attack(steps=80, days=5)

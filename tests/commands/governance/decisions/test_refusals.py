@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.harness import World
 from tests.support.scenarios.consensus_group import IETF, create_determined_decision
 from tests.support.scenarios.refusals import assert_refused
@@ -12,17 +10,6 @@ from tests.support.scenarios.refusals import assert_refused
 async def test_facilitator_cannot_challenge_their_own_determination(world: World) -> None:
     ana, *_ = await create_determined_decision(world, IETF, "rough consensus")
     await assert_refused(ana, '/decision challenge D-1 "I was wrong"', "an outcome that you determined yourself")
-
-
-@pytest.mark.all_modules
-async def test_only_the_challenger_requests_or_cancels_a_mediation(world: World) -> None:
-    ana, ben, _, dan, eve = await create_determined_decision(world, IETF, "rough consensus")
-    await dan.send('/decision challenge D-1 "Money"')
-    await ana.send('/decision respond D-1 "Enough"')
-    mediate = '/action mediate "Find a budget" who:@eve decision:D-1'
-    await assert_refused(ben, mediate, "only after the response to your challenge")
-    await dan.send(mediate)
-    await assert_refused(eve, "/action cancel A-1", "Only dan, who requested this mediation, can cancel it.")
 
 
 async def test_facilitator_cannot_rule_on_an_appeal_against_their_determination(world: World) -> None:

@@ -82,10 +82,7 @@ async def test_card_shows_each_appeal_stage_in_one_line(world: World) -> None:
     )
     await ana.send('/decision respond D-1 "They are in chapter 2."')
     assert read_status_line() == "✓ **Rough consensus.** The outcome was challenged but remains unchanged."
-    assert (
-        render_notation(await get_pending_item(world, chloe, "upheld"))[-1]
-        == "[Accept] [Appeal] [Request mediation] [Details]"
-    )
+    assert render_notation(await get_pending_item(world, chloe, "upheld"))[-1] == "[Accept] [Appeal] [Details]"
     await chloe.send('/outcome P-1 appeal "Send it back."')
     assert read_status_line() == (
         "! **Rough consensus (under appeal).** chloé has appealed. The area director will decide by Tue 22 Dec, 09:00."

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.contracts.interactions import Form, RequestSource
+from bot.contracts.interactions import RequestSource
 from bot.errors import ErrorCode
 from commands.polls.tally.ballot_files import parse_ballot_file
 from commands.polls.tally.elections import RankedBallot
@@ -87,9 +87,6 @@ async def test_amendment_vote_extends_the_poll_and_applies_the_text_voters_saw(w
     assert "Members voted in P-2 to adopt a different amendment" in (await dan.send("/inbox")).text
     await dan.click("Read and answer")
     await dan.click("Keep open")
-    await dan.click("Request mediation", expect="prompt")
-    assert isinstance(form := world.last_response, Form)
-    assert form.fields[0].value == "Mediate the dispute over O-2: Fees"
 
 
 async def test_original_text_can_win_the_amendment_vote(world: World) -> None:

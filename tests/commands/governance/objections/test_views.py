@@ -63,7 +63,7 @@ async def test_each_objection_command_has_the_expected_reply(world: World) -> No
     await dan.send("/objection withdraw O-1")
     await ana.send('/objection respond O-1 "No." unchanged')
     response = await chloe.send("/object O-1 open")
-    assert response.text == "Your objection remains open.\n[1] Request mediation"
+    assert response.text == "Your objection remains open."
     assert f"chloé has maintained their objection. “{REASON}”" in response.get_post()
     response = await ben.send('/object O-1 overrule "Page 4 has the prices."')
     assert response.text == (

@@ -53,11 +53,6 @@ async def test_response_cites_a_poll_and_can_be_disputed(world: World) -> None:
     assert cited in (await dan.send(response, TEAM)).get_post(), "the Council's members read it"
     assert any("We agree. Poll: “Allow closed names”" in post for post in (await world.advance(days=2)).list_dms("ana"))
     await ana.send('/liaison dispute Q-1 "It names no date"')
-    await ana.click("Request mediation", expect="prompt")
-    form = world.last_response
-    assert isinstance(form, Form)
-    assert form.fields[0].value == "Mediate the dispute over Q-1: Propose rules for closed names"
-    assert "Mediate the dispute over Q-1" in (await ana.submit_form(form, text=form.fields[0].value, who="ben")).text
     assert "It names no date" in (await dan.send("/inbox", TEAM)).text
     await dan.send('/liaison respond Q-1 "From 1 May"', TEAM)
     await ana.send("/inbox")
