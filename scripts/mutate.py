@@ -36,7 +36,7 @@ AREAS = {
         "bot/domain/polls": "houses results thresholds verdict",
         "commands/polls/domain": "ballots counting/[a-z]* scores",
         "commands/polls/selectors": "quorum",
-        "commands/polls/tally": "instant_runoff meek_stv pairwise scottish_stv ties totals transfers",
+        "commands/polls/tally": "instant_runoff pairwise scottish_stv ties transfers",
     },
     "permissions": {
         "bot/framework": "permissions",

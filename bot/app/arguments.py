@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NoReturn
 
 from bot import __version__
-from bot.app import count, deliveries, export, verify
+from bot.app import deliveries, export, verify
 
 SUBCOMMAND_HELP = {
     "init": "set up Slack, Discord or email, and save the settings in .env",
@@ -30,7 +30,6 @@ SUBCOMMAND_HELP = {
     "import": "load an exported group into an empty database",
     "deliveries": deliveries.HELP_TEXT,
     "verify": verify.HELP_TEXT,
-    **count.SUBCOMMAND_HELP,
 }
 EXIT_USAGE = 2
 """The exit code for invalid arguments."""
@@ -157,8 +156,6 @@ def _make_parsers() -> tuple[ArgumentParser, Mapping[str, ArgumentParser]]:
     subparsers["play"].add_argument("--start", metavar="TIME", help="the start time, such as 2026-12-01T09:00Z")
     subparsers["manifest"].add_argument("platform", metavar="PLATFORM", help="slack or discord")
     subparsers["manifest"].add_argument("--mode", choices=("socket", "http"), help="how Slack connects to Convenor")
-    for name in count.SUBCOMMAND_HELP:
-        count.add_arguments(name, subparsers[name])
     export.add_arguments(subparsers["export"])
     subparsers["import"].add_argument("file", metavar="FILE", help="the .db file that `convenor export` wrote")
     subparsers["import"].add_argument(

@@ -1,4 +1,4 @@
-"""Election counting methods and ballot file formats, used by polls and by `convenor count`.
+"""The counting methods of ranked polls, and the BLT file with which other programs can repeat a count.
 
-Counts use exact arithmetic and report every tie. They depend on no database, clock or random number generator.
+Counts use exact arithmetic. They depend on no database, clock or random number generator.
 """

@@ -16,8 +16,8 @@ import math
 from collections.abc import Iterator
 from fractions import Fraction
 
-from bot.errors import CommandError, ErrorCode, invalid_argument_error
-from bot.i18n import Code, LazyText, Plural, Text
+from bot.errors import CommandError, ErrorCode
+from bot.i18n import Code, Text
 from commands.polls.tally.elections import BallotSet, DrawOrder, PreferenceProfile
 from commands.polls.tally.outcomes import (
     DroppedOption,
@@ -33,14 +33,14 @@ from commands.polls.tally.outcomes import (
 from commands.polls.tally.pairwise import add_defeats_transitively, make_pairwise_matrix
 
 
-def count_debian(rankings: PreferenceProfile, _: DrawOrder) -> Tally:
-    """Count ranked ballots by the Debian method. A tie stands unless a casting vote is given.
+def count_debian(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
+    """Count ranked ballots by the Debian method. A tie stands.
 
     Raises:
-        CommandError: The default option has withdrawn, or the casting vote is not for a tied option.
+        CommandError: The default option has withdrawn.
     """
-    election = rankings.ballot_set
-    count_options = rankings.ballot_set.count_options
+    election = profile.ballot_set
+    count_options = profile.ballot_set.count_options
     default = (
         len(election.option_names) - 1
         if count_options.default_option_index is None
@@ -55,12 +55,10 @@ def count_debian(rankings: PreferenceProfile, _: DrawOrder) -> Tally:
             ),
             ErrorCode.MALFORMED,
         )
-    quorum = count_options.quorum_votes
-    if quorum is None and count_options.eligible_voter_count is not None:
-        quorum = calculate_debian_quorum(count_options.eligible_voter_count)
-    pairs = make_pairwise_matrix(rankings)
+    quorum = calculate_debian_quorum(count_options.eligible_voter_count or 0)
+    pairs = make_pairwise_matrix(profile)
     dropped = sorted(
-        _iter_dropped_options(pairs, default, quorum or 0, election),
+        _iter_dropped_options(pairs, default, quorum, election),
         key=lambda drop: drop.failed_requirement != "quorum",
     )
     dropped_options = {drop.option_index for drop in dropped}
@@ -68,41 +66,10 @@ def count_debian(rankings: PreferenceProfile, _: DrawOrder) -> Tally:
         pairs, [option for option in pairs.preference_counts if option not in dropped_options]
     )
     rounds = (pairs, *dropped, *rounds)
-    notes = tuple(_iter_notes(election, quorum))
     if len(schwartz_set) == 1:
-        return Tally(schwartz_set, rounds, notes=notes)
-    if count_options.casting_vote_option_index is None:
-        tie = Tie(0, TieSubject.SEAT, schwartz_set, None, TieBreakMethod.UNBROKEN)
-        return Tally(schwartz_set, rounds, tied_options=schwartz_set, ties=(tie,), notes=notes)
-    if count_options.casting_vote_option_index not in schwartz_set:
-        options = election.format_options(*schwartz_set)
-        raise invalid_argument_error(
-            "casting-vote",
-            Text(
-                "The casting vote breaks the tie, so it must be for one of the tied options: {options}.",
-                options=options,
-            ),
-        )
-    winner = schwartz_set[schwartz_set.index(count_options.casting_vote_option_index)]
-    tie = Tie(0, TieSubject.SEAT, schwartz_set, winner, TieBreakMethod.CASTING_VOTE)
-    return Tally((winner,), rounds, ties=(tie,), notes=notes)
-
-
-def _iter_notes(election: BallotSet, quorum: int | None) -> Iterator[LazyText]:
-    if election.count_options.default_option_index is None:
-        last = election.format_options(len(election.option_names) - 1)
-        yield Text(
-            "The last option, {option}, is treated as the default option. Another option can win only by beating it.",
-            option=last,
-        )
-    if quorum is None:
-        yield Text("No quorum was applied because the number of eligible voters was not given.")
-    else:
-        yield Plural(
-            "Quorum: an option must be ranked above the default option on at least {n} ballot.",
-            "Quorum: an option must be ranked above the default option on at least {n} ballots.",
-            n=quorum,
-        )
+        return Tally(schwartz_set, rounds)
+    tie = Tie(0, TieSubject.SEAT, schwartz_set, None, TieBreakMethod.UNBROKEN)
+    return Tally(schwartz_set, rounds, tied_options=schwartz_set, ties=(tie,))
 
 
 def calculate_debian_quorum(voters: int) -> int:

@@ -1,19 +1,14 @@
-"""The output of a count: its rounds, its winners, and every tie with the way it was broken.
-
-`json_output` serialises these classes field by field for other programs, and defines their JSON keys.
-"""
+"""The output of a count: its rounds, its winners, and every tie with the way it was broken."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import field
 from enum import StrEnum
 from fractions import Fraction
 from itertools import combinations
 from typing import Literal
 
 from bot.frozen import frozen
-from bot.i18n import LazyText
 
 VoteCount = int | Fraction
 """A number of votes, which is fractional under some rules."""
@@ -29,8 +24,6 @@ class RoundAction(StrEnum):
     EXCLUSION = "exclusion"
     FILL_REMAINING_SEATS = "last seats"
     """The remaining options are elected because they do not outnumber the seats."""
-    UPDATE_KEEP_FACTORS = "keep factors"
-    """Surpluses are transferred by recalculating the keep factors (Meek's method)."""
 
 
 @frozen
@@ -49,8 +42,6 @@ class TransferRound:
     elected_options: tuple[int, ...] = ()
     """The options elected in this round, in order."""
     excluded_options: tuple[int, ...] = ()
-    keep_factors: VotesByOption = field(default_factory=dict)
-    """Meek's method: the keep factor of each elected option."""
 
 
 @frozen
@@ -107,14 +98,6 @@ class StrongestPaths:
 
 
 @frozen
-class RankedPairsRound:
-    """Ranked pairs: equally strong defeats, divided into those locked in and those that would create a cycle."""
-
-    locked_defeats: tuple[PairwiseResult, ...]
-    skipped_defeats: tuple[PairwiseResult, ...]
-
-
-@frozen
 class DroppedOption:
     """Debian method: an option that missed the quorum or the required majority over the default option.
 
@@ -136,86 +119,7 @@ class SchwartzRound:
     dropped_defeats: tuple[PairwiseResult, ...]
 
 
-@frozen
-class OptionTotals:
-    """The approvals or points of each option, and the highest total that the ballots could have given."""
-
-    totals_by_option: Mapping[int, int]
-    max_possible_total: int
-    ballot_count: int
-
-
-@frozen
-class HouseTotals:
-    """The votes and absences in one house."""
-
-    name: str
-    eligible_count: int
-    yes_count: int
-    no_count: int
-    abstention_count: int
-    absent_count: int
-
-    def count(self, choice: str) -> int:
-        """Return the number of votes for `yes_count`, `no_count` or `abstention_count`."""
-        return {"yes": self.yes_count, "no": self.no_count, "abstain": self.abstention_count}[choice]
-
-
-@frozen
-class HouseThresholdCheck:
-    """One alternative threshold for a motion, and whether it was met.
-
-    `other_houses_share` is "" if only one house must meet a share. The two tuples give the shares in votes
-    for each house, in order.
-    """
-
-    one_house_share: str
-    other_houses_share: str
-    votes_for_one_house_share: tuple[int, ...]
-    votes_for_other_houses_share: tuple[int, ...]
-    is_met: bool
-
-
-@frozen
-class HousesRound:
-    """A vote by houses: the type of motion, the totals of each house, and each alternative threshold."""
-
-    motion_type: str
-    house_totals: tuple[HouseTotals, ...]
-    threshold_checks: tuple[HouseThresholdCheck, ...]
-
-
-@frozen
-class ShareCheck:
-    """A test of `vote_count` out of `total_votes` against a minimum or maximum share, `share_limit`."""
-
-    vote_count: int
-    total_votes: int
-    share_limit: str
-    is_met: bool
-
-
-@frozen
-class IsoEnquiryRound:
-    """An ISO enquiry vote: its two approval criteria, and the numbers of votes excluded from them."""
-
-    p_member_approval_check: ShareCheck
-    negative_vote_check: ShareCheck
-    abstention_count: int
-    unreasoned_negative_count: int
-
-
-TallyRound = (
-    TransferRound
-    | PairwiseMatrix
-    | StrongestPaths
-    | RankedPairsRound
-    | DroppedOption
-    | SchwartzRound
-    | OptionTotals
-    | HousesRound
-    | IsoEnquiryRound
-)
+TallyRound = TransferRound | PairwiseMatrix | StrongestPaths | DroppedOption | SchwartzRound
 
 
 class TieSubject(StrEnum):
@@ -231,7 +135,6 @@ class TieBreakMethod(StrEnum):
 
     EARLIER_ROUNDS = "earlier rounds"
     DRAW = "draw"
-    CASTING_VOTE = "casting vote"
     IMMATERIAL = "makes no difference"
     """The same options are elected whichever way the tie is broken."""
     UNBROKEN = "unbroken"
@@ -264,6 +167,3 @@ class Tally:
     ties: tuple[Tie, ...] = ()
     ranking: tuple[tuple[int, ...], ...] = ()
     """All options in tiers, best first, if the rule ranks them."""
-    is_motion_carried: bool | None = None
-    """Whether a motion was carried, or None in an election."""
-    notes: tuple[LazyText, ...] = ()

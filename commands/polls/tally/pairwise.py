@@ -1,19 +1,16 @@
-"""Condorcet methods, which compare the options pair by pair: Schulze and ranked pairs.
+"""The Schulze method, which compares the options pair by pair.
 
-Unranked options rank equal last (Debian Constitution, section A.5.1). This has decided real elections, so
-`CountOptions.ranks_omitted_options_last` can be turned off for comparison, to treat them as expressing no preference.
+Unranked options rank equal last (Debian Constitution, section A.5.1). This has decided real elections.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from itertools import groupby
 
 from commands.polls.tally.elections import DrawOrder, PreferenceProfile
 from commands.polls.tally.outcomes import (
     PairwiseMatrix,
     PairwiseResult,
-    RankedPairsRound,
     StrongestPaths,
     Tally,
     TallyRound,
@@ -31,8 +28,7 @@ def make_pairwise_matrix(profile: PreferenceProfile) -> PairwiseMatrix:
     options = profile.active_option_indexes
     pairs = {option: dict.fromkeys((other for other in options if other != option), 0) for option in options}
     for tiers, number in profile.counts_by_ranking.items():
-        ranked = {option for tier in tiers for option in tier}
-        below = {*options} if profile.ballot_set.count_options.ranks_omitted_options_last else ranked
+        below = set(options)
         for tier in tiers:
             below.difference_update(tier)
             for better in tier:
@@ -65,27 +61,6 @@ def count_schulze(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
                         row[end] = max(row[end], min(reach, strength))
     beaten = {option: {other for other in row if row[other] > paths[other][option]} for option, row in paths.items()}
     return _make_tally(beaten, (matrix, StrongestPaths(paths)), draw_order)
-
-
-def count_ranked_pairs(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
-    """Count ranked ballots by the ranked pairs method, using winning votes.
-
-    Defeats are locked in, strongest first, unless they would create a cycle. Among equally strong defeats,
-    all those that would create a cycle, alone or together, are skipped. See T. N. Tideman, "Independence of
-    clones as a criterion for voting rules" (1987).
-    """
-    pairs = make_pairwise_matrix(profile)
-    beaten: DefeatGraph = {option: set() for option in profile.active_option_indexes}
-    rounds = []
-    defeats = (pair for pair in pairs.list_results() if pair.winner_votes > pair.loser_votes)
-    for _, equal_defeats in groupby(defeats, key=lambda pair: (pair.winner_votes, pair.loser_votes)):
-        group = tuple(equal_defeats)
-        possible = [pair for pair in group if pair.winner_index not in beaten[pair.loser_index]]
-        combined = add_defeats_transitively(beaten, possible)
-        locked = tuple(pair for pair in possible if pair.winner_index not in combined[pair.loser_index])
-        beaten = add_defeats_transitively(beaten, locked)
-        rounds.append(RankedPairsRound(locked, tuple(pair for pair in group if pair not in locked)))
-    return _make_tally(beaten, (pairs, *rounds), draw_order)
 
 
 def add_defeats_transitively(beaten: DefeatGraph, defeats: Iterable[PairwiseResult]) -> DefeatGraph:

@@ -3,30 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from fractions import Fraction
+from decimal import Decimal
 from itertools import combinations
 from typing import assert_never
 
 from bot.blocks import Block, FieldList, Heading, Paragraph, Table
 from bot.i18n import Code, LazyText, Text, TextArg, to_text
 from commands.polls.tally.elections import BallotSet
-from commands.polls.tally.json_output import serialize_vote_count
 from commands.polls.tally.outcomes import (
     DroppedOption,
-    HousesRound,
-    IsoEnquiryRound,
-    OptionTotals,
     PairwiseMatrix,
     PairwiseResult,
-    RankedPairsRound,
     RoundAction,
     SchwartzRound,
-    ShareCheck,
     StrongestPaths,
     TallyRound,
     TransferRound,
     VoteCount,
 )
+from commands.polls.tally.scottish_stv import DECIMAL_PLACES
 
 
 def render_rounds(election: BallotSet, rounds: Iterable[TallyRound]) -> Iterator[Block]:
@@ -45,22 +40,6 @@ def render_rounds(election: BallotSet, rounds: Iterable[TallyRound]) -> Iterator
                     (Text("Path"), Text("Path strength"), Text("Strength of the opposite path")),
                     _iter_path_rows(election, tally_round),
                 )
-            case RankedPairsRound(locked, skipped):
-                for pair in locked:
-                    yield Paragraph(
-                        Text(
-                            "Head-to-head win confirmed: {pair}.",
-                            pair=_format_pair_with_votes(election, pair),
-                        )
-                    )
-                for pair in skipped:
-                    score = _format_pair_with_votes(election, pair)
-                    yield Paragraph(
-                        Text(
-                            "Head-to-head win skipped because it contradicts the wins already confirmed: {pair}.",
-                            pair=score,
-                        )
-                    )
             case DroppedOption():
                 yield Paragraph(_format_dropped_option(election, tally_round))
             case SchwartzRound(schwartz_set, dropped):
@@ -79,22 +58,6 @@ def render_rounds(election: BallotSet, rounds: Iterable[TallyRound]) -> Iterator
                             pair=score,
                         )
                     )
-            case OptionTotals(totals, max_total):
-                descending = sorted(totals.items(), key=lambda row: (-row[1], row[0]))
-                yield _make_table(
-                    (Text("Option"), Text("Total")),
-                    (
-                        (
-                            election.format_options(option),
-                            Text("{number} of {maximum}", number=total, maximum=max_total),
-                        )
-                        for option, total in descending
-                    ),
-                )
-            case HousesRound():
-                yield from _render_houses(tally_round)
-            case IsoEnquiryRound():
-                yield from _render_enquiry(tally_round)
             case _:
                 assert_never(tally_round)
 
@@ -123,18 +86,18 @@ def _render_transfer_round(election: BallotSet, round_: TransferRound, elected: 
         return Text("elected") if option in elected else Text("still in the running")
 
     rows = (
-        (election.format_options(option), format_vote_count(votes), format_status(option))
+        (election.format_options(option), _format_vote_count(votes), format_status(option))
         for option, votes in round_.votes_by_option.items()
     )
     yield _make_table((Text("Option"), Text("Votes"), Text("Status")), rows)
     facts: list[tuple[LazyText, LazyText]] = []
     if round_.quota is not None:
-        facts.append((Text("Votes needed to be elected"), to_text(format_vote_count(round_.quota))))
+        facts.append((Text("Votes needed to be elected"), to_text(_format_vote_count(round_.quota))))
     if round_.exhausted_votes:
         facts.append(
             (
                 Text("Ballots with no ranked options remaining"),
-                to_text(format_vote_count(round_.exhausted_votes)),
+                to_text(_format_vote_count(round_.exhausted_votes)),
             )
         )
     if facts:
@@ -154,8 +117,6 @@ def _format_action(election: BallotSet, round_: TransferRound) -> LazyText:
             return Text("{options} eliminated", options=election.format_options(*round_.transferred_options))
         case RoundAction.FILL_REMAINING_SEATS:
             return Text("remaining candidates fill the remaining seats")
-        case RoundAction.UPDATE_KEEP_FACTORS:
-            return Text("elected candidates’ surplus votes transferred")
 
 
 def _format_pair(election: BallotSet, pair: PairwiseResult) -> LazyText:
@@ -212,104 +173,11 @@ def _format_dropped_option(election: BallotSet, dropped: DroppedOption) -> LazyT
     )
 
 
-def _render_houses(vote: HousesRound) -> Iterator[Block]:
-    header = (
-        Text("House"),
-        Text("Seats"),
-        Text("Yes"),
-        Text("No"),
-        Text("Abstained"),
-        Text("Absent"),
-        Text("Share in favour"),
-    )
-    rows = (
-        (
-            *(
-                house.name,
-                house.eligible_count,
-                house.yes_count,
-                house.no_count,
-                house.abstention_count,
-                house.absent_count,
-            ),
-            Code(format_vote_share(house.yes_count, house.eligible_count)),
-        )
-        for house in vote.house_totals
-    )
-    yield _make_table(header, rows)
-    yield Paragraph(
-        Text(
-            "Motion type: {motion}. Thresholds are based on all seats in each house, not on the votes cast.",
-            motion=Code(vote.motion_type),
-        )
-    )
-    for threshold in vote.threshold_checks:
-        args: dict[str, TextArg] = {
-            "one": Code(threshold.one_house_share),
-            "others": Code(threshold.other_houses_share),
-            "met": _format_met(met=threshold.is_met),
-        }
-        if not threshold.other_houses_share:
-            yield Paragraph(Text("Threshold of {one} in one voting house: {met}.", **args))
-        elif threshold.other_houses_share == threshold.one_house_share:
-            yield Paragraph(Text("Threshold of {one} of each GNSO Council house: {met}.", **args))
-        else:
-            yield Paragraph(Text("Threshold of {one} of one house and {others} of the other: {met}.", **args))
-
-
-def _render_enquiry(vote: IsoEnquiryRound) -> Iterator[Block]:
-    yield Paragraph(
-        Text(
-            "Participating members (P-members) in favour: {votes} of {base} ({share}). Requirement of at"
-            " least {limit}: {met}.",
-            **_make_share_arguments(vote.p_member_approval_check),
-        )
-    )
-    yield Paragraph(
-        Text(
-            "Votes against: {votes} of {base} cast ({share}). Requirement of no more than {limit}: {met}.",
-            **_make_share_arguments(vote.negative_vote_check),
-        )
-    )
-    yield Paragraph(
-        Text(
-            "Excluded from the count: abstentions ({abstained}) and negative votes without technical"
-            " reasons ({unreasoned}).",
-            abstained=vote.abstention_count,
-            unreasoned=vote.unreasoned_negative_count,
-        )
-    )
-
-
-def _make_share_arguments(share: ShareCheck) -> dict[str, TextArg]:
-    return {
-        "votes": share.vote_count,
-        "base": share.total_votes,
-        "share": Code(format_vote_share(share.vote_count, share.total_votes)),
-        "limit": share.share_limit,
-        "met": _format_met(met=share.is_met),
-    }
-
-
-def _format_met(*, met: bool) -> Text:
-    return Text("met") if met else Text("not met")
-
-
-def format_vote_count(value: VoteCount) -> TextArg:
-    """Format a number of votes for display, such as 20, 20.33316 or 20 1/3."""
-    serialized = serialize_vote_count(value)
-    if isinstance(serialized, int):
-        return serialized
-    if "/" not in serialized:
-        return Code(serialized)
-    whole, remainder = divmod(value.numerator, value.denominator)
-    part = Fraction(remainder, value.denominator)
+def _format_vote_count(value: VoteCount) -> TextArg:
+    """Format a number of votes exactly, such as 20, 20.33316 or 20 1/3."""
+    if value.denominator == 1:
+        return value.numerator
+    if 10**DECIMAL_PLACES % value.denominator == 0:
+        return Code(str(Decimal(value.numerator) / value.denominator))
+    whole, part = divmod(value, 1)
     return Text("{poll} {item}", poll=whole, item=part) if whole else part
-
-
-def format_vote_share(votes: int, base: int) -> str:
-    """Format a share as a percentage with two decimal places, or a dash if the base is 0.
-
-    The figure is for display only. Thresholds are tested with exact arithmetic.
-    """
-    return f"{100 * votes / base:.2f}%" if base else "–"

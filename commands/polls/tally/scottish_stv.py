@@ -15,17 +15,16 @@ several first preferences.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 from fractions import Fraction
 from typing import Final
 
-from bot.i18n import Plural
 from commands.polls.tally.elections import DrawOrder, PreferenceProfile, RankingTiers, make_no_ballots_error
 from commands.polls.tally.outcomes import RoundAction, Tally, TieSubject, VoteCount
 from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
 from commands.polls.tally.transfers import TransferCountState, list_next_preferences, make_uncontested_tally
 
-_PRECISION: Final = 10**5
+DECIMAL_PLACES: Final = 5
+"""The precision of transfer values."""
 
 _Ballots = Iterable[tuple[RankingTiers, int, VoteCount]]
 """Tuples of a ranking, its number of ballots and the value of each ballot."""
@@ -42,20 +41,7 @@ def count_scottish_stv(profile: PreferenceProfile, draw_order: DrawOrder) -> Tal
     ballots = [(tiers, number, 1) for tiers, number in profile.counts_by_ranking.items() if len(tiers[0]) == 1]
     if not ballots:
         raise make_no_ballots_error()
-    tally = count_with_tie_breaks(lambda tie_breaker: _run_count(profile, ballots, tie_breaker), draw_order)
-    with_equal_ranks = sum(
-        number for tiers, number in profile.counts_by_ranking.items() if any(len(tier) > 1 for tier in tiers)
-    )
-    if not with_equal_ranks:
-        return tally
-    note = Plural(
-        "{n} ballot gives two or more options the same rank. This method counts only the preferences"
-        " ranked above those options.",
-        "{n} ballots give two or more options the same rank. This method counts only the preferences"
-        " ranked above those options.",
-        n=with_equal_ranks,
-    )
-    return replace(tally, notes=(note,))
+    return count_with_tie_breaks(lambda tie_breaker: _run_count(profile, ballots, tie_breaker), draw_order)
 
 
 def _run_count(profile: PreferenceProfile, valid_ballots: _Ballots, tie_breaker: TieBreaker) -> Tally:
@@ -104,4 +90,4 @@ def _run_count(profile: PreferenceProfile, valid_ballots: _Ballots, tie_breaker:
 
 
 def _truncate_decimals(value: Fraction) -> Fraction:
-    return Fraction(int(value * _PRECISION), _PRECISION)
+    return Fraction(int(value * 10**DECIMAL_PLACES), 10**DECIMAL_PLACES)

@@ -1,10 +1,9 @@
-"""State and helpers shared by the transferable vote methods: instant run-off, Scottish STV and Meek STV."""
+"""State and helpers shared by the transferable vote methods: instant run-off and Scottish STV."""
 
 from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass, field
-from types import MappingProxyType
 
 from commands.polls.tally.elections import PreferenceProfile, RankingTiers
 from commands.polls.tally.outcomes import (
@@ -42,7 +41,6 @@ class TransferCountState:
         votes: VotesByOption,
         reached: Collection[int],
         quota: VoteCount | None = None,
-        keep: VotesByOption = MappingProxyType({}),
     ) -> tuple[int, ...]:
         """Record a round and return the options elected in it.
 
@@ -64,27 +62,21 @@ class TransferCountState:
                 quota,
                 elected,
                 transferred if action is RoundAction.EXCLUSION else (),
-                keep,
             )
         )
         return elected
 
-    def exclude_lowest(self, tolerance: VoteCount = 0) -> tuple[int, ...]:
+    def exclude_lowest(self) -> tuple[int, ...]:
         """Exclude the option with the fewest votes, and return the excluded options.
 
-        Options within `tolerance` of it count as tied. Options with no votes transfer nothing, so they are
-        excluded together if enough options remain to fill the seats.
+        Options with no votes transfer nothing, so they are excluded together if enough remain to fill the seats.
         """
         votes = self.rounds[-1].votes_by_option
         excluded = tuple(option for option in sorted(self.continuing_options) if not votes[option])
         if len(excluded) < 2 or len(self.continuing_options) - len(excluded) < self.vacant_seat_count:
-            limit = min(votes[option] for option in self.continuing_options) + tolerance
-            excluded = (
-                self.break_tie(
-                    [option for option in self.continuing_options if votes[option] <= limit],
-                    TieSubject.EXCLUSION,
-                ),
-            )
+            fewest = min(votes[option] for option in self.continuing_options)
+            lowest = [option for option in self.continuing_options if votes[option] == fewest]
+            excluded = (self.break_tie(lowest, TieSubject.EXCLUSION),)
         self.continuing_options.difference_update(excluded)
         return excluded
 

@@ -33,7 +33,6 @@ async def test_one_option_can_get_the_whole_budget(world: World) -> None:
     await ana.send("/vote 2, 7")
     await world.advance(days=8)
     assert "Access. 14 points." in (await ana.send("/poll show P-1")).text
-    await ana.click("Export ballots")
 
 
 async def test_budget_covers_all_pages_of_a_ballot(world: World) -> None:

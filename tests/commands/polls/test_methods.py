@@ -134,7 +134,7 @@ async def test_ranked_ballots_can_be_exported_for_a_recount(world: World) -> Non
     await world.advance(days=7)
     shown = " ".join((await actors[0].send("/poll P-1 file")).text.split())
     assert "Round 2: Montevideo eliminated" in shown
-    assert "convenor count P-1.blt --rule irv" in shown
+    assert "P-1.blt" in shown
     assert "(ana) 1 1 2 0" in shown
 
 

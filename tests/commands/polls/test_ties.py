@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import json
-from argparse import ArgumentParser
 from pathlib import Path
 
 import pytest
 
-from bot.app import count
 from bot.domain.polls.verdict import ResultReason
-from bot.domain.random_draw import make_draw_key
+from bot.domain.random_draw import draw_random_order, make_draw_key
 from bot.errors import ErrorCode
 from storage.polls.polls import Poll
 from tests.support.database.database_dump import dump_database
@@ -48,16 +45,7 @@ async def test_outcome_names_candidates_elected_before_the_tie(world: World) -> 
 
 
 def repeat_draw_with_cli(pool: list[str], folder: Path, out: object) -> list[str]:
-    """Return the order that `convenor draw` produces."""
-    (folder / "pool.txt").write_text("\n".join(pool), encoding="utf-8")
-    parser = ArgumentParser(prog="convenor")
-    draw = parser.add_subparsers(dest="command").add_parser("draw")
-    count.add_arguments("draw", draw)
-    sources = [word for value in VALUES for word in ("--source", value)]
-    arguments = ["draw", "--pool", str(folder / "pool.txt"), *sources, "--pick", str(len(pool)), "--json"]
-    assert count.run_subcommand(parser.parse_args(arguments)) == 0
-    data = json.loads(out.readouterr().out)  # type: ignore[attr-defined]
-    return [pool[pick["selected"] - 1] for pick in data["picks"]]
+    return [pool[number - 1] for number in draw_random_order(VALUES, len(pool))]
 
 
 @pytest.mark.parametrize("rule", ["irv", "schulze", "scottish-stv"])

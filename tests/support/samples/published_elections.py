@@ -1,8 +1,12 @@
-"""The ballots of a published election with several seats."""
+"""The ballots of published elections."""
 
 from __future__ import annotations
 
-from tests.support.samples.poll_cases import load_examples
+import re
+from collections import Counter
+
+from commands.polls.tally.elections import BallotSet, RankingTiers
+from tests.support.samples.poll_cases import PUBLISHED_DATA_DIR, load_examples
 
 KUBERNETES = load_examples("places")
 
@@ -15,3 +19,17 @@ def parse_ballots(ballots: str) -> list[tuple[str, int]]:
         numbered = ("=".join(f"#{ord(candidate) - 64}" for candidate in tier) for tier in tiers.split(">"))
         rankings.append((">".join(numbered), int(number or 1)))
     return rankings
+
+
+def load_debian_election(year: str) -> BallotSet:
+    """Read a Debian tally sheet, which has a row such as `V: 3-311-56` for each ballot."""
+    sheet = (PUBLISHED_DATA_DIR / f"debian-{year}.txt").read_text(encoding="utf-8")
+    names = re.findall(r"(?m)Option \d+-*>: (.+)", sheet)
+    return BallotSet(tuple(names), Counter(map(_parse_ranks, re.findall(r"(?m)^V: (\S+)", sheet))))
+
+
+def _parse_ranks(ranks: str) -> RankingTiers:
+    """Parse a row, whose nth character is the rank of the nth option, or a hyphen if that is unranked."""
+    return tuple(
+        tuple(option for option, given in enumerate(ranks) if given == rank) for rank in sorted(set(ranks) - {"-"})
+    )

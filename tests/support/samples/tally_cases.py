@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from fractions import Fraction
 from functools import partial
 from itertools import permutations, product
@@ -11,22 +11,19 @@ from typing import Any
 from hypothesis import strategies as st
 
 from bot.contracts.interactions import UserLocale
+from bot.domain.polls.poll_rules import TallyMethod
 from bot.errors import CommandError
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
-from commands.polls.tally.elections import Ballot, BallotSet, RankedBallot, RankingTiers
-from commands.polls.tally.methods import count_by_rule
-from commands.polls.tally.outcomes import Tally
-from commands.polls.tally.views import render_tally
-
-RANKED_RULES = ("irv", "schulze", "ranked-pairs", "debian", "scottish-stv", "meek-stv")
-MULTI_SEAT_RULES = ("scottish-stv", "meek-stv")
+from commands.polls.tally.elections import BallotSet, RankingTiers
+from commands.polls.tally.methods import count_ballots
+from commands.polls.tally.round_views import render_rounds
 
 
-def make_ranked_ballot(text: str, options: Sequence[str]) -> RankedBallot:
-    """Build a ballot from a ranking such as `A > B = C`."""
+def parse_ranking(text: str, options: Sequence[str]) -> RankingTiers:
+    """Parse a ranking such as `A > B = C`."""
     tiers = (tier.split("=") for tier in text.split(">") if tier.strip())
-    return RankedBallot(tuple(tuple(sorted(options.index(name.strip()) for name in tier)) for tier in tiers))
+    return tuple(tuple(sorted(options.index(name.strip()) for name in tier)) for tier in tiers)
 
 
 def make_election(rows: Iterable[tuple[int, str]], options: Iterable[str] = (), seats: int = 1) -> BallotSet:
@@ -34,41 +31,31 @@ def make_election(rows: Iterable[tuple[int, str]], options: Iterable[str] = (), 
     rows = list(rows)
     ranked = {name.strip() for _, text in rows for name in text.replace("=", ">").split(">")}
     names = tuple(options) or tuple(sorted(ranked - {""}))
-    ballots: dict[Ballot, int] = {}
+    ballots: dict[RankingTiers, int] = {}
     for weight, text in rows:
-        ballot = make_ranked_ballot(text, names)
+        ballot = parse_ranking(text, names)
         ballots[ballot] = ballots.get(ballot, 0) + weight
     return BallotSet(names, ballots, seats)
 
 
-def list_option_names(ballot_set: BallotSet, options: Iterable[int]) -> list[str | int]:
+def list_option_names(ballot_set: BallotSet, options: Iterable[int]) -> list[str]:
     """Return the names of the options with the given indexes."""
     return [ballot_set.option_names[option] for option in options]
 
 
-def list_winner_names(ballot_set: BallotSet, rule: str, sources: Sequence[str] = ()) -> list[str | int]:
+def list_winner_names(ballot_set: BallotSet, method: TallyMethod) -> list[str]:
     """Count an election and return the names of the winners, including any tied options."""
-    return list_option_names(ballot_set, count_by_rule(ballot_set, rule, sources).elected_and_tied_options)
+    return list_option_names(ballot_set, count_ballots(ballot_set, method).elected_and_tied_options)
 
 
-def render_tally_text(ballot_set: BallotSet, rule: str, tally: Tally) -> str:
-    """Render the report of a count as plain text."""
-    return render_plain_text(render_tally(ballot_set, rule, tally), UserLocale())
+def render_rounds_text(ballot_set: BallotSet, method: TallyMethod) -> str:
+    """Count an election, and render its rounds as plain text."""
+    return render_plain_text(tuple(render_rounds(ballot_set, count_ballots(ballot_set, method).rounds)), UserLocale())
 
 
 def format_error(error: CommandError) -> str:
     """Return an error's message as plain English text."""
     return format_text(error.text, UserLocale(), PlainMarkup())
-
-
-def make_blt(ballot_set: BallotSet, rows: Iterable[tuple[int, RankingTiers]]) -> str:
-    """Build a BLT file with one ballot line for each row."""
-    lines = [f"{len(ballot_set.option_names)} {ballot_set.seat_count}"]
-    lines += [
-        " ".join([str(weight), *("=".join(str(option + 1) for option in tier) for tier in tiers), "0"])
-        for weight, tiers in rows
-    ]
-    return "\n".join([*lines, "0", *(f'"{name}"' for name in ballot_set.option_names)])
 
 
 def reorder_options(ballot_set: BallotSet, order: Sequence[int]) -> BallotSet:
@@ -77,17 +64,12 @@ def reorder_options(ballot_set: BallotSet, order: Sequence[int]) -> BallotSet:
     return BallotSet(
         tuple(ballot_set.option_names[old] for old in order),
         {
-            RankedBallot(tuple(tuple(sorted(new_index[option] for option in tier)) for tier in ballot.tiers)): weight
-            for ballot, weight in get_ranked_ballots(ballot_set).items()
+            tuple(tuple(sorted(new_index[option] for option in tier)) for tier in ballot): weight
+            for ballot, weight in ballot_set.ballot_counts.items()
         },
         ballot_set.seat_count,
         withdrawn_indexes=frozenset(new_index[option] for option in ballot_set.withdrawn_indexes),
     )
-
-
-def get_ranked_ballots(ballot_set: BallotSet) -> Mapping[RankedBallot, int]:
-    """Return the ranked ballots of an election with their weights."""
-    return {ballot: weight for ballot, weight in ballot_set.ballot_counts.items() if isinstance(ballot, RankedBallot)}
 
 
 # Strategies
@@ -107,9 +89,9 @@ def _make_tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Ran
 def _make_ballot_set(
     options: int, seats: int, first_weight: int, rows: Iterable[tuple[int, RankingTiers]]
 ) -> BallotSet:
-    ballots: dict[Ballot, int] = {RankedBallot(((0,),)): first_weight}
+    ballots: dict[RankingTiers, int] = {((0,),): first_weight}
     for weight, tiers in rows:
-        ballots[RankedBallot(tiers)] = ballots.get(RankedBallot(tiers), 0) + weight
+        ballots[tiers] = ballots.get(tiers, 0) + weight
     return BallotSet(tuple("ABCDEFGH"[:options]), ballots, seats)
 
 
@@ -146,8 +128,8 @@ def find_condorcet_winner(ballot_set: BallotSet) -> int | None:
 
     def beats(first: int, other: int) -> bool:
         votes = [
-            (weight, ranks_above(ballot.tiers, first, other), ranks_above(ballot.tiers, other, first))
-            for ballot, weight in get_ranked_ballots(ballot_set).items()
+            (weight, ranks_above(ballot, first, other), ranks_above(ballot, other, first))
+            for ballot, weight in ballot_set.ballot_counts.items()
         ]
         return sum(weight for weight, better, _ in votes if better) > sum(weight for weight, _, worse in votes if worse)
 
@@ -160,8 +142,8 @@ def find_runoff_winner(ballot_set: BallotSet) -> int | None:
     continuing = set(range(len(ballot_set.option_names)))
     while True:
         votes = dict.fromkeys(continuing, 0)
-        for ballot, weight in get_ranked_ballots(ballot_set).items():
-            if tier := next((tier for tier in ballot.tiers if tier[0] in continuing), None):
+        for ballot, weight in ballot_set.ballot_counts.items():
+            if tier := next((tier for tier in ballot if tier[0] in continuing), None):
                 votes[tier[0]] += weight
         if len(continuing) == 1 or max(votes.values()) * 2 > sum(votes.values()):
             return max(continuing, key=lambda option: votes[option])
@@ -169,67 +151,6 @@ def find_runoff_winner(ballot_set: BallotSet) -> int | None:
         if len(fewest) > 1:
             return None
         continuing.discard(fewest[0])
-
-
-class ReferenceMeekCount:
-    """A step-by-step implementation of the Reference Meek Rule for strictly ranked ballots.
-
-    `tied` records whether a tie for exclusion arose.
-    """
-
-    def __init__(self, ballot_set: BallotSet) -> None:
-        self.ballot_set = ballot_set
-        self.keep: dict[int, int] = dict.fromkeys(range(len(ballot_set.option_names)), 10**9)
-        self.hopeful = set(self.keep)
-        self.elected: list[int] = []
-        self.tied = False
-        self.rounds: list[dict[int, Fraction]] = []
-
-    def run(self) -> ReferenceMeekCount:
-        """Count until all seats are filled, and return this object."""
-        while len(self.hopeful) > self.ballot_set.seat_count - len(self.elected) > 0:
-            if (lowest := self._run_round()) is None:
-                continue
-            self.hopeful.discard(lowest)
-            self.keep[lowest] = 0
-        if len(self.elected) < self.ballot_set.seat_count:
-            self.elected += sorted(self.hopeful)
-        return self
-
-    def _run_round(self) -> int | None:
-        """Return the option to exclude, or None if an option was elected."""
-        previous_surplus: int | None = None
-        while True:
-            votes = self._distribute_votes()
-            self.rounds.append({option: Fraction(total, 10**9) for option, total in votes.items()})
-            quota = sum(votes.values()) // (self.ballot_set.seat_count + 1) + 1
-            reached = [option for option in self.hopeful if votes[option] >= quota]
-            self.elected += sorted(reached, key=lambda option: -votes[option])
-            self.hopeful.difference_update(reached)
-            surplus = max(0, sum(votes[option] - quota for option in self.elected))
-            if reached:
-                return None
-            if surplus < 1000 or (previous_surplus is not None and surplus >= previous_surplus):
-                break
-            previous_surplus = surplus
-            for option in self.elected:
-                kept = -(-self.keep[option] * quota // 10**9)
-                self.keep[option] = -(-kept * 10**9 // votes[option])
-        min_votes = min(votes[option] for option in self.hopeful)
-        lowest = [option for option in self.hopeful if votes[option] <= min_votes + surplus]
-        self.tied = self.tied or len(lowest) > 1
-        return min(lowest)
-
-    def _distribute_votes(self) -> dict[int, int]:
-        votes = dict.fromkeys((*self.hopeful, *self.elected), 0)
-        for ballot, weight in get_ranked_ballots(self.ballot_set).items():
-            remaining = 10**9
-            for (option,) in ballot.tiers:
-                if self.keep[option] and remaining:
-                    kept = -(-remaining * self.keep[option] // 10**9)
-                    votes[option] += kept * weight
-                    remaining -= kept
-        return votes
 
 
 def get_round_votes(rounds: Sequence[Any], index: int) -> dict[int, Fraction]:

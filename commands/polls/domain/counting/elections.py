@@ -10,13 +10,11 @@ from bot.domain.polls.poll_rules import PollRules, TallyMethod
 from bot.errors import CommandError
 from bot.frozen import frozen
 from commands.polls.tally.elections import (
-    Ballot,
     BallotSet,
     CountOptions,
-    RankedBallot,
     make_preference_profile,
 )
-from commands.polls.tally.methods import COUNTING_RULES
+from commands.polls.tally.methods import count_ballots
 from commands.polls.tally.outcomes import PairwiseMatrix, Tally, TransferRound
 from commands.polls.tally.pairwise import make_pairwise_matrix
 
@@ -60,7 +58,7 @@ def count_election(
     ballot_set = make_ballot_set(rules, options, eligible_voters, ranking_counts)
     candidates = tuple(map(format_option_key, ballot_set.active_option_indexes))
     try:
-        tally = COUNTING_RULES[rules.tally_method or TallyMethod.IRV].count_ballots(ballot_set, tuple(draw_order))
+        tally = count_ballots(ballot_set, rules.tally_method or TallyMethod.IRV, tuple(draw_order))
     except CommandError:
         # No ballot is valid: each is blank or has several first preferences, which Scottish STV rejects.
         drawn = [format_option_key(option) for option in draw_order if option in ballot_set.active_option_indexes]
@@ -169,14 +167,9 @@ def make_ballot_set(
     options: Sequence[str],
     eligible_voters: int,
     ranking_counts: Iterable[tuple[str, int]],
-    title: str = "",
 ) -> BallotSet:
-    """Build the ballot set that `convenor count` would count from stored rankings and their frequencies."""
-    ballots: dict[Ballot, int] = {
-        RankedBallot(tiers): number
-        for choice, number in sorted(ranking_counts)
-        if (tiers := Ranking.parse(choice).tiers)
-    }
+    """Build a ballot set from stored rankings and their frequencies."""
+    ballots = {tiers: number for choice, number in sorted(ranking_counts) if (tiers := Ranking.parse(choice).tiers)}
     count_options = CountOptions()
     if rules.tally_method is TallyMethod.DEBIAN:
         default = len(options) - 1
@@ -186,7 +179,7 @@ def make_ballot_set(
             count_options = replace(count_options, majority_ratios=ratios)
     withdrawn = frozenset(number - 1 for number in rules.withdrawn_option_numbers)
     seats = 1 if rules.tally_method is TallyMethod.SCHULZE else min(rules.seat_count, len(options) - len(withdrawn))
-    return BallotSet(tuple(options), ballots, seats, withdrawn, title=title, count_options=count_options)
+    return BallotSet(tuple(options), ballots, seats, withdrawn, count_options=count_options)
 
 
 def _rank_options(tally: Tally) -> tuple[int, ...]:

@@ -9,12 +9,10 @@ import pytest
 
 from bot.contracts.interactions import RequestSource
 from bot.errors import ErrorCode
-from commands.polls.tally.ballot_files import parse_ballot_file
-from commands.polls.tally.elections import RankedBallot
 from storage.polls import polls
 from tests.support.chat.platform_limits import read_all_pages
 from tests.support.harness import Actor, World
-from tests.support.samples.poll_cases import PUBLISHED_DATA_DIR
+from tests.support.samples.published_elections import load_debian_election
 from tests.support.scenarios.elections import advance_past_election, import_electorate
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts
@@ -159,7 +157,7 @@ async def test_amendment_options_cannot_be_spoofed_or_edited(world: World) -> No
 async def test_debian_init_system_vote_gives_the_published_result(world: World) -> None:
     """In 2019 there were eight options, the last being "Further Discussion". The second won on 425 ballots."""
     world.simulation.checks_limits = False
-    published = parse_ballot_file((PUBLISHED_DATA_DIR / "debian-2019.txt").read_text())
+    published = load_debian_election("2019")
     *wordings, further = published.option_names
     names = [f"m{number}" for number in range(1, 425)]
     ana, *others = await import_electorate(world, *names[:7])
@@ -176,8 +174,7 @@ async def test_debian_init_system_vote_gives_the_published_result(world: World) 
     ballots = [ballot for ballot, number in published.ballot_counts.items() for _ in range(number)]
     votes = []
     for voter, ballot in zip(world.get_actors("ana", *names), ballots, strict=True):
-        assert isinstance(ballot, RankedBallot)
-        ranking = " > ".join(" = ".join(str(option + 1) for option in level) for level in ballot.tiers)
+        ranking = " > ".join(" = ".join(str(option + 1) for option in level) for level in ballot)
         votes.append(voter.make_request(f'/vote P-2 "{ranking}"'))
     await asyncio.gather(*map(world.dispatch, votes))
     assert "425 of 425 voted." in "".join((await advance_past_election(world)).posts)

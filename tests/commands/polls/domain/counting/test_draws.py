@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from fractions import Fraction
 from random import Random  # noqa: TID251 - used only as a type
 
@@ -10,7 +10,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.domain.polls.choices import Ranking, format_option_key
 from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod
 from bot.domain.polls.results import BallotCount, PollResult
@@ -19,8 +18,6 @@ from bot.domain.random_draw import draw_random_order
 from commands.polls.domain.counting.draws import apply_draw, list_draw_option_keys, needs_determination_by_person
 from commands.polls.domain.counting.totals import count_rankings
 from commands.polls.domain.counting.verdict import count_poll
-from commands.polls.tally.elections import BallotSet, RankedBallot
-from commands.polls.tally.methods import count_by_rule
 from tests.support.samples.poll_cases import OPTIONS, make_counts, make_roll
 
 METHODS_WITH_DRAW = (TallyMethod.IRV, TallyMethod.SCHULZE, TallyMethod.SCOTTISH_STV)
@@ -120,25 +117,12 @@ def ranked_poll_strategy(draw: st.DrawFn) -> tuple[PollRules, tuple[RollSize, ..
     )
 
 
-def recount_winners(
-    rules: PollRules, ranking_counts: Sequence[tuple[str, int]], sources: Sequence[str]
-) -> tuple[str, ...]:
-    """Return the winners according to `convenor count`, which is independent of polls."""
-    election = BallotSet(
-        OPTIONS, {RankedBallot(Ranking.parse(choice).tiers): n for choice, n in ranking_counts}, rules.seat_count
-    )
-    return tuple(
-        format_option_key(winner)
-        for winner in count_by_rule(election, str(rules.tally_method), sources).elected_and_tied_options
-    )
-
-
 @given(
     ranked_poll_strategy(),
     st.randoms(use_true_random=False),
     st.tuples(st.integers(0, 10**6), st.integers(0, 10**6)),
 )
-def test_draw_fills_all_seats_and_matches_independent_recount(
+def test_draw_fills_all_seats(
     case: tuple[PollRules, tuple[RollSize, ...], list[BallotCount]],
     shuffle: Random,
     numbers: tuple[int, int],
@@ -159,7 +143,6 @@ def test_draw_fills_all_seats_and_matches_independent_recount(
     assert len(resolved.winner_keys) == rules.seat_count
     tied = {option_key for option_key, _ in result.verdict.option_totals}
     assert {*result.winner_keys} <= {*resolved.winner_keys} <= {*result.winner_keys, *tied}
-    assert resolved.winner_keys == recount_winners(rules, ranking_counts, sources)
     assert (resolved.overall_row, resolved.stakeholder_rows) == (result.overall_row, result.stakeholder_rows)
 
 
