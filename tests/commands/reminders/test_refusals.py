@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.errors import ErrorCode
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
@@ -33,3 +35,34 @@ async def test_member_of_two_groups_cannot_remind_others_without_choosing_one(wo
     refused = await ana.send_dm('/remind "Bring tea" "in 2 days" to:@ben', expect="refusal")
     assert "To remind other people" in refused.text
     assert refused.error_code is ErrorCode.MALFORMED
+
+
+async def test_member_cannot_complete_a_reminder_for_the_whole_group(world: World) -> None:
+    _, ben, cleo, *_ = await create_group(world)
+    await ben.send('/remind "Bring tea" "in 2 days" to:group')
+    await assert_refused(cleo, "/reminder done N-1", "who set this reminder or a coordinator")
+    assert "Bring tea" in (await ben.send("/reminder list")).text
+
+
+@pytest.mark.parametrize(
+    ("role", "line"),
+    [("coordinator", '/reminder snooze N-1 "in 5 days"'), ("facilitator", '/reminder cancel N-1 reason:"Too late"')],
+)
+async def test_undo_needs_the_role_that_allowed_the_change(world: World, role: str, line: str) -> None:
+    ana, ben, cleo, *_ = await create_group(world)
+    await ana.send(f"/member role @cleo {role}")
+    await ben.send('/remind "Bring tea" "in 2 days" to:group')
+    await cleo.send(line)
+    changed = (await ben.send("/reminder list")).text
+    await ana.send("/member role @cleo member")
+    assert (await cleo.click("Undo", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
+    assert (await ben.send("/reminder list")).text == changed
+
+
+async def test_observer_cannot_restore_their_reminder_for_others(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ben.send('/remind "Bring tea" "in 2 days" to:group')
+    await ben.send("/reminder cancel N-1")
+    await ana.send("/member role @ben observer")
+    assert (await ben.click("Undo", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
+    assert "Bring tea" not in (await ana.send("/reminder list")).text
