@@ -151,7 +151,7 @@ async def test_user_group_sync_counts_members_once_and_does_not_readd_leavers(sl
     )
 
 
-@pytest.mark.fuzz
+@pytest.mark.slow
 async def test_large_group_is_synced_at_most_hourly(slack: FakeSlack, rig: SlackRig) -> None:
     driver = await SlackPlatformDriver(rig).open()
     for name in ("ana", *(f"p{number}" for number in range(100))):

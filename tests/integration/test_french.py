@@ -23,8 +23,6 @@ from tests.adapters.slack.limit_checks import SCENARIO_LANGUAGES, check_slack
 from tests.support.harness import World
 from tests.support.scenarios.french_month import MONTH, PAGES
 
-pytestmark = pytest.mark.postgres(fuzz=True)
-
 OTHER_LANGUAGES = [language for language in list_languages() if language not in SCENARIO_LANGUAGES]
 NON_PROSE = re.compile(
     r'<style.*?</style>|<code.*?</code>|<button[^>]*lang="en">English|<[^>]*>|https?://\S+|\w+\.json|&\w+;',

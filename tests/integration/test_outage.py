@@ -13,8 +13,6 @@ from bot.errors import GatewayError
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
-pytestmark = pytest.mark.postgres(fuzz=True)
-
 
 @dataclass(slots=True)
 class OutageGateway(RecordingGateway):

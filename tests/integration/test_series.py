@@ -301,6 +301,7 @@ def list_edits(random: Random, edit: str, calendar: Calendar, today: date) -> li
     return edits
 
 
+@pytest.mark.slow
 @each_kind
 @pytest.mark.seeds(1, fuzz=3)
 async def test_an_edit_changes_one_field(world: World, kind: str, seed: int) -> None:

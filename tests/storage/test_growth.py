@@ -18,7 +18,7 @@ async def test_cost_does_not_grow_with_other_groups_and_old_cards(tmp_path: Path
     assert all(ratio <= MAX_COST_RATIO for ratio in ratios.values()), ratios
 
 
-@pytest.mark.fuzz
+@pytest.mark.slow
 async def test_cost_does_not_grow_with_five_years_of_history(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("CONVENOR_CHECK_WAKE_UPS", raising=False)  # Its steps would be counted.
     young, old = await measure_by_age(tmp_path)

@@ -10,8 +10,6 @@ from tests.support.database.verification import assert_verified, tamper_with_dat
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
-pytestmark = pytest.mark.postgres
-
 
 async def test_erasure_spares_the_same_number_in_another_group(world: World) -> None:
     ana, ben, *_ = await create_group(world)

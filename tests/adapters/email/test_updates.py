@@ -8,6 +8,8 @@ from datetime import datetime
 from email.message import EmailMessage
 from email.utils import parsedate_to_datetime
 
+import pytest
+
 from adapters.console.users import MAIN_CHANNEL
 from bot.domain.audit_export import parse_checkpoint
 from bot.framework.payloads import encode_payload
@@ -211,6 +213,7 @@ async def test_minutes_are_not_sent_when_adjournment_is_undone(site: Site) -> No
     ]
 
 
+@pytest.mark.ci
 async def test_forwardable_result_reveals_no_individual_vote(site: Site, browser: Browser) -> None:
     await create_web_group(site)
     amina = await add_web_member(site)

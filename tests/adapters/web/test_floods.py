@@ -252,7 +252,7 @@ def test_emails_from_one_network_are_delayed_but_never_rejected() -> None:
     assert throttle.reserve_next_send_time(wifi) == timedelta(0)
 
 
-@pytest.mark.fuzz
+@pytest.mark.slow
 async def test_200_people_on_one_network_can_join(site: Site) -> None:
     """Everyone gets an email, and later applicants are told about the delay."""
     await create_web_group(site)

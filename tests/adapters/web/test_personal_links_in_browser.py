@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, suppress
 
+import pytest
 from aiohttp import web
 from playwright.async_api import Error, Page
 
@@ -21,6 +22,7 @@ from tests.support.web.browser import Browser, list_accessibility_violations, me
 from tests.support.web.site import Site, get_email_link, get_email_text
 
 
+@pytest.mark.ci
 async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site: Site, browser: Browser) -> None:
     await create_web_group(site)
     members = "amina@example.org", "rosine@example.org"
@@ -64,6 +66,7 @@ async def _click_button(page: Page, label: str) -> None:
         await page.get_by_role("button", name=label).first.click()
 
 
+@pytest.mark.ci
 async def test_cross_site_form_cannot_vote(site: Site, browser: Browser) -> None:
     await create_web_group(site)
     await add_web_member(site)
@@ -81,6 +84,7 @@ async def test_cross_site_form_cannot_vote(site: Site, browser: Browser) -> None
     assert "Yes: 1. No: 0" in await read_poll_result(site)
 
 
+@pytest.mark.ci
 async def test_external_link_sends_no_referrer(site: Site, browser: Browser) -> None:
     """The page's URL is a credential."""
     await create_web_group(site)

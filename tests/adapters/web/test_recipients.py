@@ -10,8 +10,6 @@ from tests.support.scenarios.recipients import LIST, add_recipients
 from tests.support.web.site import Site
 from tests.support.web.webhook_receiver import WebhookReceiver, adopt_proposal
 
-pytestmark = pytest.mark.postgres(fuzz=True)
-
 
 @pytest.mark.parametrize("departure", ["leaves", "is removed", "is erased", "leaves the chat"])
 async def test_recipients_are_paused_until_a_coordinator_resumes_them(

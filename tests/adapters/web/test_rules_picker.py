@@ -21,7 +21,7 @@ async def get_preset_in_force(site: Site) -> str:
     return (await site.world.read_db(lambda tx: charters.get_current(tx, 1))).rules.preset
 
 
-@pytest.mark.fuzz
+@pytest.mark.slow
 async def test_each_selected_preset_is_adopted_and_can_be_undone(site: Site, email_group: EmailGroup) -> None:
     """The group already has an open poll, which predates every change."""
     hana = email_group.hana

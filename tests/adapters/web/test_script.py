@@ -130,6 +130,7 @@ async def test_button_counts_again_after_its_opposite(site: Site, ana: WebClient
         await expect(journey.page.locator(".rsvp")).to_have_text("You will attend.")
 
 
+@pytest.mark.ci
 async def test_link_cannot_show_an_export_as_a_page(site: Site, ana: WebClient, browser: Browser) -> None:
     link = f"{site.url}/api/v1/groups/harmattan/polls/P-2#/ask/"
     await site.world.get_actor("ana").send(f'/poll open "<main id=main><h1 id=forged>Tea?" text:"See {link}"')
@@ -236,6 +237,7 @@ async def test_invitation_can_be_accepted(site: Site, email_group: EmailGroup) -
     assert "Decline" not in (await invitee.get(link)).visible_text
 
 
+@pytest.mark.ci
 @with_and_without_scripts
 async def test_vote_is_cast_explained_changed_and_withdrawn(ana: WebClient, browser: Browser, *, scripts: bool) -> None:
     async with open_journey(browser, ana, "/harmattan/P-1", scripts=scripts, width=375) as journey:

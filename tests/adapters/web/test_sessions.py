@@ -43,8 +43,6 @@ from tests.support.web.api_client import ApiClient
 from tests.support.web.site import Site, WebClient, get_email_link, get_email_text, open_site
 from tests.support.web.site_snapshot import cached_site_setup
 
-pytestmark = pytest.mark.postgres(fuzz=True)
-
 DELEGATED = "This action is unavailable because a coordinator could also use the link you signed in with"
 NEEDS_SIGN_IN = "For security, you must sign in again to do this, because links in"
 FINAL = "cannot be viewed or changed"

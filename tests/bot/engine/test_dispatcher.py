@@ -23,7 +23,7 @@ from tests.support.samples import sample_feature
 from tests.support.scenarios.liaisons import LIAISON_REQUEST_LINE, TEAM, approve_subgroup
 from tests.support.scenarios.sample_group import get_sample_group_id, list_sample_audit_kinds
 
-pytestmark = [pytest.mark.postgres(fuzz=True), pytest.mark.threads]
+pytestmark = pytest.mark.threads
 
 
 async def count_cups(world: World) -> int:

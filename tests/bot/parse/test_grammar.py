@@ -31,7 +31,7 @@ from bot.parse.tokenizer import tokenize_line
 from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text, translate_parameter_names
 from storage.session import UnitOfWork
 from tests.support.chat.parsing import PARSER, REGISTRY, parse_line
-from tests.support.table_cases import mark_cases
+from tests.support.table_cases import mark_slow
 
 SIGNATURES = [
     signature for signature in PARSER.signatures.values() if signature.command.permission.is_requestable_by_users
@@ -70,9 +70,7 @@ LOCAL_WORDS = {
     "zh": "我, 和, 或, 要, 截止, 周五, 明天, 每周一, 90分钟, 是, 不用 谢谢, 关闭",
 }
 in_each_language = pytest.mark.parametrize("language", list_languages())
-in_sample_languages = pytest.mark.parametrize(
-    "language", mark_cases(list_languages(), pytest.mark.fuzz, except_for=("en", "fr"))
-)
+in_sample_languages = pytest.mark.parametrize("language", mark_slow(list_languages(), except_for=("en", "fr")))
 
 
 def draw_line(data: st.DataObject, signature: CommandSignature, language: str) -> str:

@@ -40,6 +40,7 @@ async def is_decided(actor: Actor) -> bool:
     return "D-1" in await read(actor, "/decision list")
 
 
+@pytest.mark.ci
 @pytest.mark.postgres
 async def test_silence_agrees_but_is_no_vote(world: World) -> None:
     ana, ben, *_ = await create_five(world)

@@ -21,7 +21,7 @@ from storage.session import UnitOfWork
 from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.scenarios.read_models import run_query
-from tests.support.table_cases import mark_cases
+from tests.support.table_cases import mark_slow
 
 pytestmark = pytest.mark.all_modules
 
@@ -105,9 +105,7 @@ async def assert_views_agree(ana: Actor, *short_ids: str, expected: str = "") ->
             )
 
 
-@pytest.mark.parametrize(
-    "preset", mark_cases(PRESETS, pytest.mark.fuzz, except_for=("majority", "ietf-rough-consensus"))
-)
+@pytest.mark.parametrize("preset", mark_slow(PRESETS, except_for=("majority", "ietf-rough-consensus")))
 async def test_all_views_show_the_same_outcome(world: World, preset: str) -> None:
     members = {"ana": "", "ben": "a", "cho": "b", "dan": "a", "fay": "c"}
     ana, ben, cho, dan, fay = await create_group(world, members=members, stakeholders="a | b | c")

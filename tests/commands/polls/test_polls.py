@@ -19,6 +19,7 @@ from tests.support.scenarios.poll_group import (
 )
 
 
+@pytest.mark.ci
 @pytest.mark.postgres
 async def test_poll_runs_from_opening_to_result(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)

@@ -93,6 +93,7 @@ async def test_group_reminder_is_posted_in_every_channel_and_stays(world: World)
 # Recurring reminders
 
 
+@pytest.mark.ci
 @pytest.mark.postgres
 async def test_recurring_reminder_repeats_until_stopped(world: World) -> None:
     ana, *_ = await add_three_members(world)

@@ -98,6 +98,7 @@ async def test_rotation_is_found_by_role_name_or_id(world: World) -> None:
 # Accepting and declining
 
 
+@pytest.mark.ci
 @pytest.mark.postgres
 async def test_member_who_accepts_is_reminded_and_gets_the_role_for_the_turn(world: World) -> None:
     _, (first, *_) = await start_rotation(world)

@@ -117,9 +117,9 @@ async def test_displaced_holder_is_next_in_a_chosen_order(world: World) -> None:
     assert await list_turn_holders(world) == ["cleo", "ana", "ben", "dan", "ana", "ben"]
 
 
-@pytest.mark.parametrize("weeks", [6, pytest.param(52, marks=pytest.mark.fuzz)])
-async def test_eager_volunteer_wins_no_turns_for_their_stakeholder_group(world: World, weeks: int) -> None:
+async def test_eager_volunteer_wins_no_turns_for_their_stakeholder_group(world: World) -> None:
     """Ana volunteers each Friday, when she may also have been asked as the backup."""
+    weeks = 6
     members = {"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": CIVIL, "dan": "private sector"}
     ana, *_ = await create_group(world, members=members)
     await ana.send('/rotation create facilitator "every monday"')

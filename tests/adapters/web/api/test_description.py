@@ -83,7 +83,6 @@ def test_every_list_has_a_cursor() -> None:
             assert "next_cursor" in schema["properties"], f"derive {name} from CursorPage or SinglePage"
 
 
-@pytest.mark.fuzz
 async def test_link_opens_an_operation_in_the_reference(site: Site, browser: Browser) -> None:
     async with browser.open_page() as page:
         await page.goto(f"{site.url}/api/docs#/polls/cast_vote")

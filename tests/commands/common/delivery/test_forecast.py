@@ -63,6 +63,7 @@ def parse_promise(reply: str) -> datetime:
     return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
 
 
+@pytest.mark.slow
 @pytest.mark.seeds(4, fuzz=10)
 async def test_promised_time_is_the_time_of_sending(pooled_database_url: str, seed: int) -> None:
     random = Random(seed)

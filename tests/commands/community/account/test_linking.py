@@ -24,8 +24,6 @@ from tests.support.scenarios.linked_accounts import confirm_account_link, count_
 from tests.support.scenarios.new_groups import read_memberships
 from tests.support.scenarios.poll_group import list_audit_kinds
 
-pytestmark = pytest.mark.postgres(fuzz=True)
-
 INVALID_CODE_MESSAGE = "This code is invalid or has expired."
 
 

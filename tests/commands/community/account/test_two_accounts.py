@@ -17,7 +17,7 @@ from tests.support.scenarios.linked_accounts import (
     request_link_code,
 )
 
-pytestmark = [pytest.mark.all_modules, pytest.mark.postgres(fuzz=True)]
+pytestmark = pytest.mark.all_modules
 
 
 async def test_linked_accounts_share_one_membership(world: World) -> None:

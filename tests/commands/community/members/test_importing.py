@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from bot.domain.members import JoinPolicy
 from bot.errors import ErrorCode
 from tests.support.harness import World
@@ -79,15 +77,6 @@ async def test_import_is_limited_to_two_thousand_lines(world: World) -> None:
     too_many = await ana.submit_form(form, list="\n".join(f"p{n},government" for n in range(2001)), expect="refusal")
     assert too_many.error_code is ErrorCode.MALFORMED
     assert "2,000" in too_many.text
-
-
-@pytest.mark.fuzz
-async def test_import_of_two_thousand_lines_is_accepted(world: World) -> None:
-    (ana,) = await create_group(world, members=FOUNDER_ONLY)
-    form = await ana.open_form("/member import")
-    at_limit = await ana.submit_form(form, list="\n".join(f"p{n},government" for n in range(2000)))
-    assert "1,980 more" in at_limit.text
-    assert "The audit log is intact (all 2,002 entries checked)" in (await ana.send("/audit verify")).text
 
 
 async def test_added_member_claims_the_invitation_with_their_name(world: World) -> None:

@@ -17,7 +17,7 @@ from tests.support.samples.sample_member_lists import make_civil_user_group
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts
 
-pytestmark = [pytest.mark.postgres(fuzz=True), pytest.mark.threads]
+pytestmark = pytest.mark.threads
 
 NAMES = [f"Delegate N{number}" for number in range(MAX_UNBATCHED_PEOPLE + 2 * BATCH_SIZE)]
 IMPORT = f"/member import {' | '.join(f'{name}, government' for name in NAMES)}"

@@ -11,8 +11,6 @@ from bot.contracts.interactions import Form, PlatformInfo, RequestSource
 from bot.errors import ErrorCode
 from tests.support.harness import World, format_response
 
-pytestmark = pytest.mark.postgres(fuzz=True)
-
 U7 = AccountRef("console", "local", "u7")
 
 

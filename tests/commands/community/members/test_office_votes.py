@@ -27,9 +27,9 @@ from tests.support.scenarios.offices import (
     read_reply,
 )
 from tests.support.scenarios.poll_group import list_audit_facts, send_batch
-from tests.support.table_cases import mark_cases
+from tests.support.table_cases import mark_slow
 
-pytestmark = [pytest.mark.all_modules, pytest.mark.postgres(fuzz=True)]
+pytestmark = pytest.mark.all_modules
 
 FRIENDS = [f"f{number}" for number in range(9)]
 PRESETS = sorted(page.stem for page in (Path(__file__).parents[4] / "docs" / "charters").glob("*.md"))
@@ -478,7 +478,7 @@ async def test_an_earlier_election_does_not_return_a_defeated_incumbent(
         await fay.send("/election nominate P-5")
 
 
-@pytest.mark.parametrize("preset", mark_cases(PRESETS, pytest.mark.fuzz, except_for=("majority", "gnso-council")))
+@pytest.mark.parametrize("preset", mark_slow(PRESETS, except_for=("majority", "gnso-council")))
 async def test_members_recall_and_elect_under_every_preset(world: World, preset: str) -> None:
     ana, ben, chi, *_ = actors = world.get_actors(*STEERING_NAMES)
     stakeholders = ("government", "civil society", "private sector")

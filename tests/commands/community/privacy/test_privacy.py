@@ -18,8 +18,6 @@ from tests.support.scenarios.personal_data import PERSONAL_WORDS, create_persona
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
 from tests.support.scenarios.rotations import CREATE_ROTATION_LINE, list_turn_holders, start_rotation
 
-pytestmark = pytest.mark.postgres(fuzz=True)
-
 
 def flatten_reply(response: InteractionResult) -> str:
     return " ".join(response.text.split())

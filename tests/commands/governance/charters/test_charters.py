@@ -283,7 +283,7 @@ DECISIVE_BALLOTS = [
 
 @pytest.mark.parametrize(
     "charters",
-    [DECISIVE_BALLOTS[:10], pytest.param(DECISIVE_BALLOTS[10:], marks=pytest.mark.fuzz)],
+    [DECISIVE_BALLOTS[:10], DECISIVE_BALLOTS[10:]],
     ids=["first ten", "others"],
 )
 async def test_one_ballot_changes_the_outcome_under_each_charter(

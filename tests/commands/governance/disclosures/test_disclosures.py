@@ -71,7 +71,6 @@ async def test_question_that_is_switched_off_is_refused_with_those_in_use(world:
     await ben.send("/disclose capacity instructed", expect="refusal")
 
 
-@pytest.mark.postgres(fuzz=True)
 async def test_new_question_for_members_reaches_each_current_member_once(world: World) -> None:
     ana, ben, _, dan = await create_group(world)
     await ben.send('/disclose interest "I advise Leaf Ltd."')
@@ -188,7 +187,6 @@ async def test_new_proposal_offers_a_form_for_each_question(world: World) -> Non
 # Jurisdictions and contacts
 
 
-@pytest.mark.postgres(fuzz=True)
 async def test_jurisdiction_note_replaces_only_the_authors_own(world: World) -> None:
     ana, ben, cleo, dan, _ = await open_poll_with_all_questions(world)
     await send_batch(world, ((actor, "/vote P-1 yes") for actor in (ana, ben, cleo, dan)))
@@ -258,7 +256,6 @@ async def test_ballot_keeps_the_capacity_that_held_when_it_was_cast(world: World
     assert "ben (Personal capacity)" in (await ana.send("/poll P-1")).text
 
 
-@pytest.mark.postgres(fuzz=True)
 async def test_capacity_for_a_multipart_poll_applies_to_its_items(world: World) -> None:
     ana, ben, *_ = await open_poll_with_all_questions(world)
     await ana.send('/poll "Adopt the report?" items:"Purpose | Fees" closes:"in 3 days"')

@@ -319,7 +319,7 @@ async def cast_rankings(world: World, people: list[Actor], ballots: str) -> None
         assert response.error_code is None, response
 
 
-@pytest.mark.fuzz
+@pytest.mark.slow
 async def test_kubernetes_2023_election_gives_the_published_result(world: World) -> None:
     """There were 712 eligible voters, 11 candidates and 209 ballots. D, F, J and K were elected."""
     people = await open_large_election(world, 712, 4)

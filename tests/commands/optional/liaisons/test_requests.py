@@ -372,7 +372,7 @@ async def test_public_pages_reveal_nothing_about_private_groups(world: World) ->
     assert "Another group responded. Secret rules" in members, "the Board gets its answer, but not the name"
 
 
-@pytest.mark.fuzz
+@pytest.mark.slow
 async def test_icann_government_advice_statistics_are_reproduced(world: World) -> None:
     """March 2024: 7 received, 12 under consideration, 16 in progress and 3 answered. ICANN lists 38 as open."""
     world.simulation.checks_limits = False

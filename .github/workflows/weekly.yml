@@ -1,5 +1,5 @@
-# A weekly search with fresh seeds, and the cases that .ci/run leaves out. A failure prints the command that repeats it.
-name: Fuzz
+# What takes too long for every change: all tests, and searches with fresh seeds.
+name: Weekly
 
 on:
   schedule:
@@ -10,7 +10,7 @@ permissions:
   contents: read
 
 jobs:
-  all:
+  test-all:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
@@ -24,6 +24,7 @@ jobs:
         env:
           PYTHON: python3.11
 
+  # A failure prints the command that repeats it.
   fuzz:
     runs-on: ubuntu-latest
     timeout-minutes: 90

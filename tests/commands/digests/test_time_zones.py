@@ -1,0 +1,120 @@
+"""A digest comes on its reader's clock, and is neither lost nor repeated when that changes."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from bot.ports.queues import QueuePriority
+from tests.commands.digests.test_digests import list_digests, local_to_utc, open_weekly_poll
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
+
+
+@pytest.mark.parametrize("timezone", ["Asia/Tokyo", "America/Lima"])
+async def test_digest_on_the_readers_clock_is_sent_after_days_of_downtime(world: World, timezone: str) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(f"/settings zone:{timezone}")
+    await open_weekly_poll(ana, "Tea?", "in 1 day")
+    await world.advance(days=5)
+    world.simulation.clock.advance(timedelta(days=4))  # From Sunday to Thursday.
+    digests = list_digests(await world.restart()) + list_digests(await world.advance(minutes=1))
+    assert ["Tea?\nNo result" in text for text in digests] == [True]
+    assert not list_digests(await world.advance(days=7))
+
+
+async def test_first_digest_on_a_later_clock_is_sent_although_the_groups_was_empty(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/settings zone:America/Lima")
+    await world.advance_to(local_to_utc("UTC", 2026, 12, 7, 10, 0))
+    await open_weekly_poll(ana, "Tea?", "in 2 hours")
+
+    messages = (await world.advance_to(local_to_utc("America/Lima", 2026, 12, 7, 9, 0))).list_dms("ana")
+
+    assert ["Tea?\nNo result" in text for text in messages if "Audit log hash" in text] == [True], messages
+
+
+@pytest.mark.parametrize(("day", "is_first"), [(2, True), (9, False)])
+async def test_new_schedule_sends_only_a_first_digest_for_an_hour_that_has_passed(
+    world: World, day: int, is_first: bool
+) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send("/settings zone:Asia/Tokyo")
+    await open_weekly_poll(ben, "Coffee?", "in 2 hours")
+    await world.advance_to(local_to_utc("Asia/Tokyo", 2026, 12, day, 12, 0))
+    await open_weekly_poll(ben, "Tea?", "in 2 hours")
+    await world.advance(hours=6)
+
+    await ana.send('/digest schedule "every wednesday 17:00"')
+    weeks = [(await world.advance(days=days)).list_dms("ana") for days in (2, 7)]
+
+    has_result = [any("Audit log hash" in text and "Tea?\nNo result" in text for text in week) for week in weeks]
+    assert has_result == [is_first, not is_first]
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("timezone", ["Asia/Tokyo", "America/Lima"])
+async def test_digest_comes_on_the_readers_clock_and_reports_each_result_once(world: World, timezone: str) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send(f"/settings zone:{timezone}")
+    for question, closes in (("Early?", "7 december 05:00"), ("Late?", "7 december 12:00"), ("Last?", "9 december")):
+        await open_weekly_poll(ben, question, closes)
+    digests = []
+    for day in (7, 14):
+        assert not list_digests(await world.advance_to(local_to_utc(timezone, 2026, 12, day, 8, 59)))
+        digests += list_digests(await world.advance(minutes=1))
+    assert [text.count("No result") for text in digests] == ([0, 3] if timezone == "Asia/Tokyo" else [2, 1])
+    assert not list_digests(await world.advance(days=8))
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "hour", "result_counts"),
+    [
+        ("Asia/Tokyo", "UTC", 3, [0, 3]),
+        ("Asia/Tokyo", "America/Lima", 3, [0, 3]),
+        ("UTC", "Asia/Tokyo", 3, [0, 3]),
+        ("America/Lima", "Pacific/Honolulu", 10, [2, 1]),
+    ],
+)
+async def test_change_of_zone_on_the_digests_day_neither_repeats_nor_loses_it(
+    world: World, before: str, after: str, hour: int, result_counts: list[int]
+) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send(f"/settings zone:{before}", expect="any")
+    for question, closes in (("Early?", "7 december 05:00"), ("Late?", "7 december 12:00"), ("Last?", "9 december")):
+        await open_weekly_poll(ben, question, closes)
+    digests = list_digests(await world.advance_to(local_to_utc("UTC", 2026, 12, 7, hour, 0)))
+    digests += list_digests(await ana.send(f"/settings zone:{after}"))
+    digests += list_digests(await world.advance(days=9))
+    assert [text.count("No result") for text in digests] == result_counts
+
+
+async def test_digest_is_not_repeated_on_a_clock_that_is_a_whole_day_behind(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send("/group settings zone:Pacific/Auckland")
+    await open_weekly_poll(ben, "Tea?", "in 10 days")
+    assert len(list_digests(await world.advance_to(local_to_utc("Pacific/Auckland", 2026, 12, 7, 10, 0)))) == 1
+    await open_weekly_poll(ben, "Coffee?", "in 10 days")
+    await ana.send("/settings zone:Pacific/Honolulu")
+    assert not [text for text in (await world.advance(days=3)).list_dms("ana") if "Audit log hash" in text]
+
+
+async def test_daily_digest_is_not_skipped_on_a_clock_that_is_ahead(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/digest schedule "every weekday 9:00"')
+    await world.advance_to(local_to_utc("UTC", 2026, 12, 2, 8, 0))
+    await open_weekly_poll(ben, "Tea?", "in 2 hours")
+    await world.advance(hours=3)
+    await ana.send("/settings zone:Asia/Tokyo")
+    thursday = await world.advance_to(local_to_utc("Asia/Tokyo", 2026, 12, 3, 9, 0))
+    assert [text for text in thursday.list_dms("ana") if "Audit log hash" in text and "No result" in text]
+
+
+async def test_issue_that_awaits_the_planner_survives_a_change_of_zone(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await open_weekly_poll(ben, "Tea?", "in 10 days")
+    await world.advance_to(local_to_utc("UTC", 2026, 12, 7, 8, 59))
+    world.simulation.clock.advance(timedelta(minutes=1))
+    await world.app.scheduler.run_due_jobs(lowest_priority=QueuePriority.NORMAL)
+    assert len(list_digests(await ana.send("/settings zone:Asia/Tokyo"))) == 1
