@@ -133,7 +133,6 @@ class MemberAudit(AuditKind):
     CHANGE_REQUESTED = "member.change_requested"
     CHANGE_DECIDED = "member.change_decided"
     STAKEHOLDER_CHANGED = "member.stakeholder_changed"
-    MOVE_PROPOSED = "member.move_proposed"
     MOVE_ANNOUNCED = "member.move_announced"
     MOVE_DECLINED = "member.move_declined"
     MOVED = "member.moved"

@@ -35,21 +35,6 @@ def _make_field_getter(cls: type) -> Callable[[Any], Iterable[Any]]:
     return lambda value: [getattr(value, name) for name in names]
 
 
-def _decode_list_item(
-    short_id: str,
-    title: LazyText,
-    text: LazyText,
-    created_at: datetime,
-    buttons: tuple[blocks.Button, ...] = (),
-    group_slug: str = "",
-    title_link_button: blocks.Button | None = None,
-    aside: object = None,
-    aside_tone: object = None,
-) -> blocks.ListItem:
-    """Build a list item without the last two fields, which only 0.1.0 wrote."""
-    return blocks.ListItem(short_id, title, text, created_at, buttons, group_slug, title_link_button)
-
-
 _TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "p": blocks.Paragraph,
     "h": blocks.Heading,
@@ -72,9 +57,6 @@ _TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "changed": i18n.Changed,
     "link": i18n.Link,
     "l": i18n.TextList,
-    # Only 0.1.0 wrote "when" and "due". The last tag of a type is the one that is written.
-    "when": i18n.ShortDateTime,
-    "due": i18n.ShortDateTime,
     "at": i18n.ShortDateTime,
     "day": i18n.ShortDay,
     "date": i18n.LongDate,
@@ -112,14 +94,13 @@ _DECODERS: Final[Mapping[type, Callable[..., Any]]] = {
     tuple: lambda *items: items,
     Text: lambda source, args, context="": Text(source, context=context, **args),
     Plural: lambda singular, plural, args: Plural(singular, plural, **args),
-    blocks.Quote: lambda text, author=None, is_copyable=False, is_markdown=False: blocks.Quote(
+    blocks.Quote: lambda text, author, is_copyable, is_markdown: blocks.Quote(
         text, author, is_copyable=is_copyable, is_markdown=is_markdown
     ),
-    blocks.ButtonRow: lambda buttons, overflow_buttons=(), is_beside_text=False: blocks.ButtonRow(
+    blocks.ButtonRow: lambda buttons, overflow_buttons, is_beside_text: blocks.ButtonRow(
         buttons, overflow_buttons, is_beside_text=is_beside_text
     ),
-    blocks.Table: lambda header, rows, stacks=False: blocks.Table(header, rows, stacks_on_narrow_screens=stacks),
-    blocks.ListItem: _decode_list_item,
+    blocks.Table: lambda header, rows, stacks: blocks.Table(header, rows, stacks_on_narrow_screens=stacks),
     datetime: datetime.fromisoformat,
 }
 _ENCODERS_BY_TYPE: Final = {

@@ -119,8 +119,7 @@ class ItemSnapshot:
     state: ActionItemStatus
     result: str
     ended_at: datetime | None
-    audience: Audience | None = None
-    """None in the states that 0.1.0 saved, where the assignees were the audience."""
+    audience: Audience
 
     @classmethod
     def from_item(cls, item: ActionItem) -> ItemSnapshot:

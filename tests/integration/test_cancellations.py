@@ -89,8 +89,8 @@ CASES = {
         "ben",
     ),
     "election withdraw": CancellationCase(
-        ('ana: /member elect "Who leads?" until:2030-12-31', 'ben: /election nominate P-1 "I can"'),
-        "ben: /member withdraw P-1",
+        ('ana: /election open "Who leads?" until:2030-12-31', 'ben: /election nominate P-1 "I can"'),
+        "ben: /election withdraw P-1",
         "Who leads?",
         "/poll P-1",
     ),

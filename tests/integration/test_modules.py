@@ -375,7 +375,6 @@ async def test_pages_show_nothing_of_a_module_that_is_off(ana: Actor, world: Wor
         "/members/2",
         "/reports",
         "/settings",
-        "/settings/more",
     )
     assert list_mentions({path: await fetch_page_as(ana, f"/{address}{path}") for path in paths}) == []
 

@@ -5,7 +5,6 @@ The clock starts on Tuesday 1 December 2026, at 09:00 UTC.
 
 from __future__ import annotations
 
-import json
 from datetime import datetime
 from zoneinfo import ZoneInfo
 
@@ -15,7 +14,6 @@ from sqlmodel import col, func, select
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from storage.action_items import ActionItem
-from storage.engine.idempotency import StoredDraft
 from storage.optional.meetings.meetings import Meeting
 from storage.polls.polls import Poll
 from storage.reminders import Reminder
@@ -84,27 +82,3 @@ async def test_a_series_outlives_its_author(world: World, departure: str) -> Non
     assert (await run_script_line(world.simulation, line)).is_successful
     assert "Dial in" in "".join((await world.advance(days=3)).list_dms("cleo"))
     assert await read_next_times(world) == make_times(10, "UTC")
-
-
-@pytest.mark.parametrize("due", ["friday", "every friday"])
-@pytest.mark.parametrize("change", ["assign A-1 @cleo", "edit A-1 who:nobody"])
-async def test_undo_accepts_a_state_from_before_audiences(world: World, due: str, change: str) -> None:
-    def remove_audiences(tx: UnitOfWork) -> None:
-        draft = tx.exec(
-            select(StoredDraft).where(StoredDraft.command_path == f"before action {change.split(maxsplit=1)[0]}")
-        ).one()
-        state = json.loads(draft.arguments["state"])
-        del state["before"]["audience"], state["after"]["audience"]
-        draft.arguments = {"state": json.dumps(state)}
-
-    def read_item(tx: UnitOfWork) -> object:
-        item = tx.exec(select(ActionItem)).unique().one()
-        return item.state, item.assignee_numbers, item.audience
-
-    ana, *_ = await create_group(world)
-    await ana.send(f'/action "Notes" @ben due:"{due}"')
-    before = await world.read_db(read_item)
-    await ana.send(f"/action {change}")
-    await world.app.store.write(remove_audiences)
-    await ana.click("Undo")
-    assert await world.read_db(read_item) == before

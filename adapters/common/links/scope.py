@@ -103,9 +103,8 @@ class LinkScopeGuard(Generic[T]):
         """
         if page.link is None or (session is not None and session.user_key == page.user_key):
             return False
-        own_keys = _hash_page(page), page.token_id  # Version 0.1.0 stored the id itself.
         return page.link.is_restricted_to_scope or any(
-            key not in own_keys for key in (await self._vault.get_all(_make_namespace(page.link))).values()
+            key != _hash_page(page) for key in (await self._vault.get_all(_make_namespace(page.link))).values()
         )
 
     async def is_link_used(self, page: PageClaims) -> bool:

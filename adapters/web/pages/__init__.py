@@ -37,8 +37,6 @@ class Page:
     """The `Query.path` for each variable of the template. If one is refused, the page is not found."""
     optional_queries: Mapping[str, str] = field(default_factory=dict)
     """Likewise, but the variable is None if the viewer may not read it, or if its feature is not installed."""
-    former_path: str = ""
-    """An earlier address, which redirects here. Its query string can supply a short id, as in `?poll=P-1`."""
     command: str = ""
     """The path of a read-only command. Its button leads here, unless it has further arguments."""
     csv_query: str = ""

@@ -38,7 +38,6 @@ PAGES = (
         GROUP + "/rotation",
         "rotation/list.html",
         {"rotations": "rotations"},
-        former_path=GROUP + "/turns",
         command="rotation show",
         csv_query="turns",
     ),
@@ -50,7 +49,6 @@ PAGES = (
         "settings/list.html",
         {**_SETTINGS, "rules": "rules", "modules": "modules"},
         {"schedules": "digest/schedules"},
-        former_path=GROUP + "/settings/more",
         command="manage",
     ),
     Page(

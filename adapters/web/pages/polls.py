@@ -29,7 +29,6 @@ PAGES = (
         csv_source="availability",
         row_prefix="O",
         form_source="discussion",
-        former_path=GROUP + "/{poll:P}/turnout",
         live_cards={
             "totals": LiveCard("polls/totals.html", _POLL),
             "turnout": LiveCard("polls/turnout.html", _POLL),
@@ -48,13 +47,11 @@ PAGES = (
         GROUP + "/{poll:P}/comments",
         "polls/comments.html",
         {"discussion": "polls/{poll}/objections", **_POLL},
-        former_path=GROUP + "/comments",
     ),
     Page(
         GROUP + "/{poll:P}/disposition",
         "objections/disposition.html",
         {"disposition": "polls/{poll}/disposition", **_POLL},
-        former_path=GROUP + "/answers",
     ),
     Page(GROUP + "/{objection:O}", "objections/detail.html", {"objection": "objections/{objection}", **_POLL}),
 )

@@ -9,7 +9,6 @@ PAGES = (
         "audit/list.html",
         {"verification": "audit/verification"},
         {"entries": "audit"},
-        former_path=GROUP + "/record",
         command="audit show",
     ),
 )

@@ -3,12 +3,12 @@
 import re
 from collections.abc import Awaitable, Callable
 from typing import Annotated, Final, TypeAlias
-from urllib.parse import parse_qsl, urlencode
+from urllib.parse import parse_qsl
 
 import fastapi
 from fastapi import APIRouter, Depends
 
-from adapters.common.http import get_body, get_path, get_query
+from adapters.common.http import get_body, get_path
 from adapters.common.links.sessions import is_same_origin
 from adapters.web.pages import GROUP, Page, list_pages
 from adapters.web.routing import (
@@ -76,13 +76,6 @@ def create_router(pages: PublicPages[T], find_reader: Callable[..., Awaitable[Pa
         async def show_page(http_request: fastapi.Request, reader: Reader) -> fastapi.Response:
             return await pages.serve_page(http_request, reader, page, extension)
 
-        if page.former_path:
-
-            @router.get(page.former_path + suffix)
-            async def redirect_to_page(http_request: fastapi.Request, reader: Reader) -> fastapi.Response:
-                url = _find_current_url(http_request, page.path + suffix)
-                return make_redirect(url, 301) if url else await pages.serve_not_found(http_request, reader)
-
     for page in list_pages():
         if page.csv_query:
             add_page(Page(page.path, page.template, {"rows": page.csv_query}), "csv")
@@ -99,18 +92,6 @@ def create_router(pages: PublicPages[T], find_reader: Callable[..., Awaitable[Pa
         return await pages.serve_not_found(http_request, reader)
 
     return router
-
-
-def _find_current_url(http_request: fastapi.Request, path: str) -> str | None:
-    """Fill in a page's path from a request for its former address, or return None if that lacks the short id."""
-    values = {**get_query(http_request), **http_request.path_params}
-    target = path.replace(GROUP, f"/{values.pop('group')}")
-    if param := re.search(r"\{(\w+):(\w)\}", target):
-        short_id = values.pop(param[1], "").upper()
-        if not re.fullmatch(f"{param[2]}-{SHORT_ID_NUMBER_PATTERN}", short_id):
-            return None
-        target = target.replace(param[0], short_id)
-    return f"{target}?{urlencode(values)}" if values else target
 
 
 def _normalize_path(path: str) -> str:

@@ -22,7 +22,3 @@ class PollEdit:
     """The options that were removed while the votes for the others were kept."""
     hidden_option: str | None = None
     """The removed option whose wording was hidden."""
-    restores_earlier_text: bool = False
-    """Whether the votes on an earlier text count again. Only edits made by Convenor 0.1.0 have it."""
-    uses_extension: bool = False
-    """Whether it moved the deadline. Only edits made by Convenor 0.2.0 have it."""

@@ -182,7 +182,7 @@ def undo_change(ctx: Context, item: ActionItem, change: ItemChange) -> None:
         CommandError: It has changed again, an assignee can no longer have it, or the caller has lost their role.
     """
     before = change.before
-    if ItemSnapshot.from_item(item) != replace(change.after, audience=change.after.audience or item.audience):
+    if ItemSnapshot.from_item(item) != change.after:
         raise undo_conflict_error()
     if ctx.membership.participant_number not in before.assignees:
         permissions.require_can_manage(ctx, item)
@@ -203,16 +203,15 @@ def undo_change(ctx: Context, item: ActionItem, change: ItemChange) -> None:
 
 def _apply_snapshot(ctx: Context, item: ActionItem, new: ItemSnapshot) -> None:
     """Set everything except the status, and log and announce what differs."""
-    audience = new.audience or Audience(frozenset(new.assignees))
     logged_audience = item.audience
     if new.assignees != item.assignee_numbers:
-        logged_audience = audience
+        logged_audience = new.audience
         set_assignees(ctx, item, new.assignees, ActionItemAudit.ASSIGNED)
     item.occurrence_at = new.dates.occurrence_at
     if new.dates.due_at != item.due_at:
         _set_due_date(ctx, item, new.dates.due_at)
     old = replace(ItemSnapshot.from_item(item), audience=logged_audience)
-    action_items.set_audience(item, audience)
+    action_items.set_audience(item, new.audience)
     item.text = new.text
     item.label = new.label
     item.normalized_label = normalize_name(new.label)

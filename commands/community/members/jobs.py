@@ -1,4 +1,4 @@
-"""Scheduled work for invitations, removals and announced moves."""
+"""Scheduled work for invitations and removals."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.domain.members import GroupProfile
 from bot.framework.events import MemberLeft
 from commands.common.context import Context
-from commands.community.members.services import invitations, moves
+from commands.community.members.services import invitations
 from storage.members import people
 from storage.members.memberships import Member
 
@@ -23,8 +23,3 @@ def hand_over_removed_members_work(ctx: Context, member: Member) -> None:
         replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id)).emit_event(
             MemberLeft(member.participant_number)
         )
-
-
-def apply_announced_move(ctx: Context, member: Member) -> None:
-    """Move a sole coordinator to the stakeholder group that they announced in 0.2.0."""
-    moves.apply_announced_move(replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id)), member)

@@ -308,11 +308,6 @@ def suggest_stakeholders(ctx: Context, text: str, is_eligible: SuggestionFilter)
     return [Suggestion(stakeholder.name, format_stakeholder(stakeholder.name)) for stakeholder in matches]
 
 
-def get_member_for_move_job(ctx: Context, text: str, *, is_key: bool) -> Member:
-    """Return the membership whose id is the subject of an announced move's job."""
-    return memberships.get_member(ctx.tx, MembershipId(int(text)))
-
-
 def get_removed_member(ctx: Context, text: str, *, is_key: bool) -> Member:
     """Return a member who was removed in the last hour, by name, mention or a button's participant number.
 

@@ -28,7 +28,7 @@ class ElectedRole(StrEnum):
 
 class OpenElection(Command):
     path = "election open"
-    aliases = ("member elect", "election new", "election create")
+    aliases = ("election new", "election create")
     title = Text("New election")
     description = Text("Call for nominations, then hold an election")
     permission = Permission.FACILITATOR
@@ -97,7 +97,6 @@ class OpenElection(Command):
 
 class WithdrawCandidacy(Command):
     path = "election withdraw"
-    aliases = ("member withdraw",)
     title = Text("Withdraw candidacy")
     form = FormSpec(title)
     description = Text("Withdraw from an election, or decline a nomination")

@@ -16,7 +16,6 @@ def run_due_meeting_transition(ctx: Context, meeting: Meeting) -> None:
     """Announce, begin or adjourn a meeting, whichever is due.
 
     Nothing happens if no step is due or the group is closed. After downtime, the missed steps run in order.
-    Versions before 0.3.0 also stored this job for ended meetings, which have no further step.
     """
     tx = ctx.tx
     people.lock_group_and_refresh(tx, meeting.group_id, meeting)

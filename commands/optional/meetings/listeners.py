@@ -9,7 +9,6 @@ from bot.framework.events import (
     GroupHolidayChanged,
     GroupTimezoneChanged,
     MeetingDatesChanged,
-    ParticipantErasing,
     PollEnded,
     PollEndReason,
 )
@@ -29,9 +28,8 @@ from storage import audit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.optional.audit_kinds import MeetingAudit
-from storage.optional.meetings import meetings, minutes
+from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
-from storage.services import contributions
 
 
 def schedule_meeting_from_poll_result(ctx: Context, event: PollEnded) -> None:
@@ -143,15 +141,6 @@ def render_minutes_warning(ctx: Context, reference: str) -> tuple[Block, ...]:
 
 def _get_by_key_or_short_id(ctx: Context, reference: str) -> Meeting:
     return get_meeting(ctx, reference, is_key=meetings.find_by_key(ctx.tx, reference) is not None)
-
-
-def erase_name_from_minutes(ctx: Context, event: ParticipantErasing) -> None:
-    """Erase a participant's present and former names from the minutes that earlier versions approved."""
-    participant = event.group_id, event.participant_number
-    names = {
-        value.value for value in contributions.iter_participant_values(ctx.tx, *participant) if value.field == "name"
-    }
-    minutes.erase_names(ctx.tx, event.group_id, {*names, audit.get_participant_name(ctx.tx, *participant)})
 
 
 def render_meeting_after_action_item(ctx: Context, meeting_key: str) -> tuple[Block, ...]:

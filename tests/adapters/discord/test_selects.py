@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from bot.framework.payloads import decode_payload
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import DiscordHarness
-from tests.adapters.discord.users import DiscordUser, get_buttons, get_select, get_text
+from tests.adapters.discord.users import DiscordUser, get_select, get_text
 from tests.support.chat.cards import read_turnout
 
 
@@ -28,14 +27,6 @@ async def test_redelivered_selection_after_restart_is_applied_once(
     again = await discord_bot.server.send_interaction(payload, "APIMessageComponentInteraction", redelivery=True)
     assert first == again, "a redelivery gets the stored response"
     assert "already voted **B**" in (await ana.select_options("B", on=card)).text
-
-
-async def test_menu_of_an_old_card_still_votes(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
-    await ana.run_command("poll open", question="Which?", options="A, B, C, D, E")
-    card = await discord_bot.wait_for_message("Which?")
-    _, values = decode_payload(get_buttons(card)["Vote"])
-    old_id = "1~poll.vote~group={group}~poll={poll}~hash={hash}~choice".format_map(values)  # As in 0.2.0.
-    assert "You voted **D**." in (await ana.select_values(old_id, ["#4"], card)).text
 
 
 async def test_invalid_selection_gets_private_response(

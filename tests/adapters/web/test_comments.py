@@ -77,8 +77,7 @@ async def test_guest_is_emailed_the_response_and_can_resolve_it(site: Site) -> N
     ana = await create_web_group(site)
     await ana.send('/call "The second draft" asks:comments text:"Use few colours." closes:"in 5 days"')
     await post_guest_comment(site, XSS_COMMENT)
-    page = await site.make_client().get("/harmattan/comments?poll=P-1")
-    assert page.url.endswith("/harmattan/P-1/comments")
+    page = await site.make_client().get("/harmattan/P-1/comments")
     assert re.search(rf"Zoe Adler guest Harbour Co-op unverified · .* O-1 {re.escape(XSS_COMMENT)}", page.visible_text)
     assert '<span class="badge ">guest</span>' in page.text
     assert "zoe@example.org" not in page.text

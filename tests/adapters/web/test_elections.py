@@ -31,7 +31,7 @@ async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> 
         await visitor.click("Yes", await visitor.get(get_email_link(invited[address])))
     await collect_emails(site, days=8)
 
-    await ana.send('/member elect "Who leads in 2028?" until:2028-12-31 closes:"in 7 days"')
+    await ana.send('/election open "Who leads in 2028?" until:2028-12-31 closes:"in 7 days"')
     nomination_emails = await collect_emails(site, days=1)
     for address in (KAJA, HLA):
         assert "Who leads in 2028?" in get_email_text(nomination_emails[address])

@@ -26,7 +26,6 @@ MEMBER_PATHS = (
     "/settings/channels",
     "/digest",
     "/settings/public",
-    "/settings/more",
 )
 
 
@@ -140,8 +139,7 @@ async def test_statement_count_does_not_grow_with_members(site: Site, amina: Web
 async def test_rotation_shows_turns_and_keeps_reasons_private(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/rotation create facilitator "every monday" confirmed:yes')
     await site.world.get_actor("ana").send('/rotation assign T-2 nobody "Ana is in hospital"')
-    page = await amina.get("/harmattan/turns")
-    assert page.url.endswith("/harmattan/rotation")
+    page = await amina.get("/harmattan/rotation")
     assert re.search(r'<tr class="s3">.*?class="turn planned"[^>]*><bdi>Amina', page.text, re.DOTALL)
     assert "Ana is in hospital" in (await amina.get("/harmattan/T-2")).text
     public = await site.make_client().get("/harmattan/T-2")

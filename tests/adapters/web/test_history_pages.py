@@ -127,7 +127,6 @@ async def test_report_merges_small_groups_for_the_public(site: Site, amina: WebC
         page = await visitor.get(f"/harmattan/{path}")
         assert "67" in page.text
         assert not re.search("civil society|Stakeholder balance", page.text, re.IGNORECASE)
-    assert (await visitor.get("/harmattan/report?period=2026")).url.endswith("/reports?period=2026")
 
 
 async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient) -> None:
@@ -141,7 +140,7 @@ async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient
         assert "A-1" not in page.visible_text
         assert "/harmattan/A-1" not in page.text
     saved = json.loads((await visitor.get("/harmattan/audit.json")).text)["verification"]["latest_hash"]
-    assert "This hash matches entry" in (await visitor.get(f"/harmattan/record?hash={saved}")).visible_text
+    assert "This hash matches entry" in (await visitor.get(f"/harmattan/audit?hash={saved}")).visible_text
     assert "Enter all 64 characters" in (await visitor.get(f"/harmattan/audit?hash={saved[:20]}")).visible_text
 
 

@@ -276,8 +276,6 @@ async def test_disposition_is_paginated_but_its_csv_file_is_complete(
     assert re.findall(r"Remark by (\w+)", (await visitor.click("Next page", first)).text) == ["dan"]
     table = await visitor.click("Export CSV", first)
     assert re.findall(r"Remark by (\w+)", table.text) == ["cleo", "ben", "dan"]
-    for query in ("", "?poll=//example.org", "?poll=P-9"):
-        assert (await visitor.get(f"/harmattan/answers{query}")).status == 404
 
 
 async def test_voter_adds_an_option_and_is_held_to_the_limit(site: Site, amina: WebClient) -> None:

@@ -34,7 +34,7 @@ async def test_guest_comments_are_escaped_rate_limited_and_purged(
         bad = {"text": HOSTILE_TEXT, "organisation": HOSTILE_TEXT, "item": "2"}
         response = await submit_as_guest(site, address, "Submit comment", "eve@example.org", name=HOSTILE_TEXT, **bad)
         assert "Comment posted" in response.visible_text
-        for path in ("/harmattan/P-1", "/harmattan/comments?poll=P-1", "/harmattan/O-1"):
+        for path in ("/harmattan/P-1", "/harmattan/P-1/comments", "/harmattan/O-1"):
             html = (await site.make_client().get(path, **BYPASS_CACHE)).text
             assert "evil.example" in html, path
             assert not [fragment for fragment in ("https://evil", "<b>[", "\u202e") if fragment in html], path

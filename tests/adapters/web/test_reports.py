@@ -26,14 +26,14 @@ async def test_public_reports_omit_private_period_and_individual_votes(site: Sit
     assert "government 100%, civil society 0%" in (await ana.send("/report 2026")).text
 
     visitor = site.make_client()
-    for address in ("/tea/2026", "/tea/2026-q4", "/tea/report", "/tea/reports/text?period=2026"):
+    for address in ("/tea/2026", "/tea/2026-q4", "/tea/reports", "/tea/reports/text?period=2026"):
         page = await visitor.get(address)
         assert re.search("1 poll closed Average turnout 83%|1 decision. Turnout: 83%", page.visible_text)
         assert "Publish the draft?" in page.visible_text
         assert "These figures include only activity that started on or after" in page.visible_text
         assert not any(word in page.text for word in ("treasurer", "lawyer", "Lawsuit", "Stakeholder balance"))
     assert "Publish the draft?" in (await visitor.click("Reports", await visitor.get("/tea"))).visible_text
-    for address in ("/tea/2031", "/tea/2026-13", "/tea/report?period=1+december+to+2+december"):
+    for address in ("/tea/2031", "/tea/2026-13", "/tea/reports?period=1+december+to+2+december"):
         assert (await visitor.get(address)).status == 404
 
 
@@ -72,7 +72,7 @@ async def test_disposition_of_comments_is_published(site: Site) -> None:
     ), table.visible_text
     assert "pills" not in table.text
     assert "1 comment was hidden" in table.visible_text
-    rows = (await visitor.get("/tea/answers.csv?poll=P-1")).text.splitlines()
+    rows = (await visitor.get("/tea/P-1/disposition.csv")).text.splitlines()
     assert rows[2].endswith(",<b>Too high</b>,answered,We halved them.,yes,")
     assert "Hidden by ana: Spam" in (await visitor.get("/tea/O-4")).visible_text
     for path in ("O-4", "O-4.json", "O-4.html", "P-1/comments.csv", "P-1/disposition.json"):

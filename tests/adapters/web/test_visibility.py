@@ -60,7 +60,7 @@ _LISTS = ("", "/decisions", "/polls", "/meetings", "/actions")
 async def crawl_pages(world: World) -> dict[str, str]:
     """Return every page and export that is reachable by following links, guessing ids and searching."""
     pages = PublicPages(world.app.engine, "https://forum.example.org")
-    queue = [f"/clocks{suffix}" for suffix in (*_LISTS, "/P-1", "/A-1", "/M-1", "/O-1", "/record")]
+    queue = [f"/clocks{suffix}" for suffix in (*_LISTS, "/P-1", "/A-1", "/M-1", "/O-1", "/audit")]
     queue += ["/clocks/polls?search=first", "/clocks/decisions?search=clock"]
     bodies = dict[str, str]()
     while queue:

@@ -98,7 +98,7 @@ def test_extended_log_verifies_as_unchanged(tmp_path: Path, capsys: pytest.Captu
     entries = make_entries()
     older, current = write_export(tmp_path, entries[:6], "older.json"), write_export(tmp_path, entries)
     seen = f"6-{compute_chain(entries)[5]}"
-    for evidence in ([older], ["--seen", seen], ["--seen", f"https://example.org/tea/record#{seen}"]):
+    for evidence in ([older], ["--seen", seen], ["--seen", f"https://example.org/tea/audit#{seen}"]):
         assert main(["verify", current, *evidence]) == 0
         assert capsys.readouterr().out.startswith("Unchanged since Mon 7 Dec")
     assert main(["verify", current, "--seen", compute_chain(entries)[4]]) == 0

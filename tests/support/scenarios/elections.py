@@ -15,7 +15,7 @@ from tests.support.scenarios.poll_group import send_batch
 from tests.support.snapshot import cached_setup
 
 OPEN_ELECTION_LINE = (
-    '/member elect "Who coordinates in 2028?" coordinator seats:2 until:"31 december 2028" closes:"in 1 hour"'
+    '/election open "Who coordinates in 2028?" coordinator seats:2 until:"31 december 2028" closes:"in 1 hour"'
 )
 
 

@@ -13,7 +13,7 @@ PAGES = (
         form_source="meeting",
         live_cards={"meeting": LiveCard("meetings/card.html", _MEETING)},
     ),
-    Page(GROUP + "/reports", "reports/detail.html", {"report": "reports"}, former_path=GROUP + "/report"),
+    Page(GROUP + "/reports", "reports/detail.html", {"report": "reports"}),
     Page(GROUP + "/reports/text", "reports/text.html", {"report": "reports/text"}),
     Page(GROUP + "/{period:period}", "reports/detail.html", {"report": "reports"}),
     Page(GROUP + "/requests", "liaisons/list.html", {"requests": "requests"}, command="liaison list"),

@@ -147,7 +147,7 @@ def make_join_limit_reached_item(group: JoinedGroup, joined_count: int) -> Inbox
         ),
         (review_button, approve_all_button),
         news=Text("Further requests to join need your approval."),
-        key="yes",  # Release 0.1.0 stored this, the argument of "Approve all".
+        key=f"member approve all {group.group_id}",
         group_id=group.group_id,
         version=make_version(group.group_id, joined_count),
         policy=policies.MEMBERSHIP_REQUEST,

@@ -157,7 +157,7 @@ def save_approved_minutes(
             placeholders[item.text] = f"{minutes.PLACEHOLDER_PREFIX}text {item.text_seq}"
     assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
     for personal in audit.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
-        if personal.value in texts and personal.field != minutes.LEGACY_NAME_PLACEHOLDER_FIELD:
+        if personal.value in texts:
             placeholders[personal.value] = f"{minutes.PLACEHOLDER_PREFIX}{personal.field} {personal.seq}"
     names = audit.get_participant_names(tx, meeting.group_id)
     attendees = [row.participant_number for row in meetings.list_attendance(tx, meeting.id)]

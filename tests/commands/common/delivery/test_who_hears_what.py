@@ -316,12 +316,3 @@ async def test_a_task_without_a_time_is_overdue_when_its_readers_day_has_ended(
     assert ("overdue" in (await tea.send("ben", "/digest show")).text.lower()) is (time == "Wed 2 17:00")
     await advance_to(tea, 5)
     assert tea.list_times("ben", "Overdue") == [time]
-
-
-async def test_an_overdue_notice_is_not_repeated_because_its_readers_day_ends_later(tea: ChatAndEmailWorld) -> None:
-    """Release 0.2.0 left the same state, because it ignored the reader's time zone."""
-    await tea.send("ana", '/action add "Draft" who:@ben due:wednesday')
-    await advance_to(tea, 3, 12)
-    await tea.send("ben", "/settings zone:Pacific/Honolulu")
-    await advance_to(tea, 12)
-    assert tea.list_times("ben", "Overdue") == ["Thu 3 09:00", "Thu 10 19:00"]

@@ -200,7 +200,7 @@ TAKEOVER_ATTEMPTS = (
     "/member away friday who:@{other}",
     "/election expire",
     "/member recall @{other}",
-    '/member elect "Who?" seats:2 until:2031-12-31 closes:"in 1 minute"',
+    '/election open "Who?" seats:2 until:2031-12-31 closes:"in 1 minute"',
     '/election nominate "Me"',
     "/election nominate @{anybody}",
     "/vote P-{poll} yes",

@@ -33,7 +33,7 @@ async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World,
     await ana.send('/member role @ben coordinator until:"31 january 2027"')
     await ana.send('/member role @eve coordinator until:"31 january 2027"')
     await ana.send('/member role @fay coordinator until:"30 june 2027"')
-    assert format_view(await ana.open_form("/member elect")) == snapshot(name="election-form")
+    assert format_view(await ana.open_form("/election open")) == snapshot(name="election-form")
     assert "Terms of office that end with this election: ben and eve." in (await ana.send(OPEN_ELECTION_LINE)).text
     await nominate_selves(ben, chi, dan)
     assert format_view(world.get_message("candidates:")) == snapshot(name="names")
@@ -129,7 +129,7 @@ async def test_uncontested_candidates_need_approval(world: World) -> None:
     await nominate_selves(ben, chi)
     await world.advance(days=8)
     await cast_election_votes("yes", *people, on="P-4")
-    assert "No longer in the election: chi." in (await chi.send("/member withdraw P-4")).get_post()
+    assert "No longer in the election: chi." in (await chi.send("/election withdraw P-4")).get_post()
     line = (await world.advance(days=7)).get_post()
     assert "Elected: ben. Role: coordinator until Sun 31 Dec 2028." in line
     assert await get_term_ends(world, Role.COORDINATOR) == {"ana": "", "ben": "2028"}
@@ -139,7 +139,7 @@ async def test_proposer_is_told_why_no_vote_followed(world: World) -> None:
     ana = world.get_actor("ana")
     await ana.send('/group create "Steering" stakeholders:none')
     assert (
-        "That date is in the past." in (await ana.send('/member elect "Who?" until:2020-12-31', expect="refusal")).text
+        "That date is in the past." in (await ana.send('/election open "Who?" until:2020-12-31', expect="refusal")).text
     )
     await ana.send(OPEN_ELECTION_LINE)
     assert "There are no candidates." in (await world.advance(hours=1, minutes=2)).list_dms("ana")[-1]
@@ -191,7 +191,7 @@ async def test_withdrawal_does_not_seat_a_candidate_over_the_affiliation_limit(w
     await ben.send("/join affiliation:Acme")
     await world.advance(hours=1)
     await cast_election_votes("chi > dan", ana, ben, chi)
-    await dan.send("/member withdraw P-2")
+    await dan.send("/election withdraw P-2")
     assert "None of the remaining candidates won a seat." in (await world.advance(hours=1)).get_poll_outcome()
     assert await get_term_ends(world, Role.COORDINATOR) == {"ana": "", "ben": ""}
 
@@ -205,7 +205,9 @@ async def test_nominations_and_vote_close_at_the_end_of_a_day(
 ) -> None:
     ana, ben = await import_electorate(world, "ben")
     await ana.send("/group settings zone:UTC+9")
-    assert f"{nominations_close} Dec, 23:59" in (await ana.send(f'/member elect "Who?" until:2028-12-31 {closes}')).text
+    assert (
+        f"{nominations_close} Dec, 23:59" in (await ana.send(f'/election open "Who?" until:2028-12-31 {closes}')).text
+    )
     await nominate_selves(ben)
     response = await world.advance(days=4 if closes else 15)
     assert f"Vote by {vote_closes} Dec, 23:59" in next(post for post in response.posts if "Abstain" in post)
@@ -213,7 +215,7 @@ async def test_nominations_and_vote_close_at_the_end_of_a_day(
 
 async def test_a_new_time_zone_does_not_move_the_vote(world: World) -> None:
     ana, ben = await import_electorate(world, "ben")
-    await ana.send('/member elect "Who?" until:2028-12-31 closes:friday')
+    await ana.send('/election open "Who?" until:2028-12-31 closes:friday')
     await nominate_selves(ben)
     await ana.send("/group settings zone:UTC+9")
     response = await world.advance(days=4)
@@ -303,7 +305,7 @@ async def test_erased_candidates_name_is_removed_everywhere(world: World) -> Non
 async def open_large_election(world: World, voters: int, seats: int) -> list[Actor]:
     """Open the vote of an election whose candidates are the first eleven members after the founder."""
     people = await import_electorate(world, *(f"m{number}" for number in range(1, voters)))
-    line = f'/member elect "Who steers?" facilitator seats:{seats} until:"31 december 2028"'
+    line = f'/election open "Who steers?" facilitator seats:{seats} until:"31 december 2028"'
     await people[0].send(line)
     for person in people[1:12]:
         await world.dispatch(person.make_request('/election nominate P-1 "Me"'), expect="success")
@@ -332,7 +334,7 @@ async def test_kubernetes_2023_election_gives_the_published_result(world: World)
 async def test_election_with_700_voters_handles_a_tie_a_withdrawal_and_a_departure(world: World) -> None:
     ana, *others = people = await open_large_election(world, 700, 3)
     await cast_rankings(world, people[:350], "350*A>B>C>D>E>F>G>H>I>J>K")
-    await others[0].send("/member withdraw P-2")
+    await others[0].send("/election withdraw P-2")
     assert "No longer in the election: m1 and m3." in (await others[2].send("/member leave")).get_post()
     await cast_rankings(world, people[350:], "350*A>C>B>D>F>E>G>H>I>J>K")
 

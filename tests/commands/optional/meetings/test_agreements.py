@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 
-from bot.contracts.interactions import Form, RequestSource
-from storage.optional.meetings import meetings
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 
@@ -30,21 +26,6 @@ async def test_decision_is_recorded_the_day_after_its_meeting(world: World, line
     assert "3 of 4 present" in (await ana.send("/poll show P-1")).text
     minutes = (await ana.send("/meeting show M-1")).text
     assert minutes.count("Rent the hall. Agreed on Tue 1 Dec, as recorded by ana.") == 1, "under Decisions only"
-
-
-async def test_released_button_for_a_consensus_call_records_a_decision(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send('/meet "Weekly call" "in 1 hour"')
-    await world.advance(minutes=65)
-    (meeting,) = await world.read_db(lambda tx: meetings.list_running(tx, 1))
-    arguments = {"meeting": meeting.key, "group": "1"}  # As in versions 0.1.0 and 0.2.0.
-    await ana.submit_request(
-        replace(ana.make_request(""), source=RequestSource.CLICK, path="meeting decide", arguments=arguments),
-        expect="prompt",
-    )
-    assert isinstance(world.last_response, Form)
-    await ana.submit_form(world.last_response, text="Rent the hall")
-    assert "Rent the hall. Agreed on Tue 1 Dec" in (await ana.send("/decision list")).text
 
 
 # Comments on an earlier call

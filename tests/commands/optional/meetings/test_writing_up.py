@@ -2,20 +2,12 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 
 import pytest
-from sqlmodel import select
 
-from bot.contracts.interactions import Form, Reply
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
-from bot.rendering.reply_json import serialize_reply
-from commands.action_items.views.cards import describe_task
-from commands.optional.meetings.services.scheduling import MEETING_STATUS_TRANSITION_JOB
-from storage.audit import PersonalValue
-from storage.optional.meetings.meetings import Meeting
-from storage.optional.meetings.minutes import ApprovedMinutes
-from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds
@@ -55,9 +47,6 @@ async def test_only_a_facilitator_approves_and_corrections_follow_the_text(world
     await ben.send(PAST_MEETING)
     await ben.send('/minutes add M-1 "We want beds."')
     await ana.send("/meet thursday 14:00")
-    await world.app.store.write(  # Version 0.2.0 stored this job to approve the minutes.
-        lambda tx: MEETING_STATUS_TRANSITION_JOB.schedule(tx, tx.get_one(Meeting, 1), world.now + timedelta(days=14))
-    )
     await world.advance(days=15)
     assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.note_added"
     assert (await ben.send("/minutes approve M-1", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
@@ -82,32 +71,6 @@ async def test_minutes_name_the_only_recorder_of_attendance_once(members: list[A
 
     assert "Attendance was recorded by ana." in minutes
     assert minutes.count("recorded by") == 1
-
-
-@pytest.mark.parametrize(("guest_count", "expected"), [(0, "zoe"), (20, "Someone")])
-async def test_minutes_of_earlier_versions_show_no_wrong_name(
-    world: World, members: list[Actor], guest_count: int, expected: str
-) -> None:
-    """They stored Zoe under the number of an audit entry, which a guest or a later member may have too."""
-    ana = members[0]
-    await ana.send(PAST_MEETING)
-    await ana.send("/member add @zoe")
-    await ana.send('/action "Book the hall" @zoe meeting:M-1')
-    guests = "".join(f", Guest {n}" for n in range(guest_count))
-    await ana.send(f'/meeting rsvp M-1 present "ben{guests}"')
-    await ana.send("/minutes approve M-1 confirmed:yes")
-
-    def store_in_old_format(tx: UnitOfWork) -> None:
-        seq = tx.exec(select(PersonalValue.seq).where(PersonalValue.value == "zoe")).one()
-        stored = tx.exec(select(ApprovedMinutes)).one()
-        stored.text = stored.text.replace("participant 5", f"name {seq}").replace("participant ", "name ")
-
-    await world.app.store.write(store_in_old_format)
-    await world.advance(minutes=1)
-    await ana.send("/member add " + " ".join(f"@new{n}" for n in range(15)))
-    minutes = (await ana.send("/minutes")).text
-    assert f"assigned to {expected} and" in minutes
-    assert "ben ⟦recorded by ana⟧" in minutes
 
 
 async def test_attendance_takes_a_list_with_one_undo(members: list[Actor]) -> None:
@@ -243,20 +206,6 @@ async def test_recorder_checks_the_attendance_that_an_observer_entered(world: Wo
     assert "ben and dan" in (await ana.send('/agreed "Rent the hall" yesterday', expect="refusal")).text
     await ana.click("Use this list")
     assert "2 of 4" in (await ana.send("/poll show P-1")).text
-
-
-@pytest.mark.postgres
-async def test_erasure_reaches_the_names_that_earlier_versions_joined(world: World, members: list[Actor]) -> None:
-    ana, ben, *_ = members
-    await ana.send(PAST_MEETING)
-    await ana.send("/minutes approve M-1 confirmed:yes")
-    text = serialize_reply(Reply.from_text(describe_task("Print it", "ben, cleo, Erased Earlier", None)))
-    await world.app.store.write(lambda tx: tx.get_one(ApprovedMinutes, 1).sqlmodel_update({"text": text}))
-    assert "ben, cleo, … and" in (await ana.send("/minutes")).text
-    await ana.send("/group modules off:meetings")
-    await ben.send("/privacy erase", expect="prompt")
-    await ben.click("Erase my data")
-    assert "ben" not in await world.read_db(lambda tx: tx.get_one(ApprovedMinutes, 1).text)
 
 
 async def test_minutes_are_shown_by_id(members: list[Actor]) -> None:

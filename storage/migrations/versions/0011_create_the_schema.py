@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "0010"
+revision = "0011"
 down_revision = None
 branch_labels = None
 depends_on = None
@@ -1261,7 +1261,6 @@ def upgrade() -> None:
                 "availability",
                 "answers",
                 "comments",
-                "signatures",
                 "nominations",
                 name="votingmethod",
                 native_enum=False,
@@ -1663,8 +1662,6 @@ def upgrade() -> None:
         sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("stakeholder_id", sa.Integer(), nullable=True),
         sa.Column("former_stakeholder_id", sa.Integer(), nullable=True),
-        sa.Column("proposed_stakeholder_id", sa.Integer(), nullable=True),
-        sa.Column("move_due_at", sa.DateTime(timezone=True), nullable=True),
         sa.Column(
             "role",
             sa.Enum("observer", "member", "facilitator", "coordinator", name="role", native_enum=False, length=None),
@@ -1760,11 +1757,6 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_membership_group_id_group")),
         sa.ForeignKeyConstraint(["mandate_poll_id"], ["poll.id"], name=op.f("fk_membership_mandate_poll_id_poll")),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_membership_person_id_person")),
-        sa.ForeignKeyConstraint(
-            ["proposed_stakeholder_id"],
-            ["stakeholder.id"],
-            name=op.f("fk_membership_proposed_stakeholder_id_stakeholder"),
-        ),
         sa.ForeignKeyConstraint(
             ["requested_stakeholder_id"],
             ["stakeholder.id"],
@@ -2001,26 +1993,6 @@ def upgrade() -> None:
         )
 
     op.create_table(
-        "poll_reassignment",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("seq", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("from_number", sa.Integer(), nullable=False),
-        sa.Column("to_number", sa.Integer(), nullable=False),
-        sa.ForeignKeyConstraint(
-            ["group_id", "from_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_poll_reassignment_group_id_from_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "to_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_poll_reassignment_group_id_to_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_reassignment_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_poll_reassignment")),
-    )
-    op.create_table(
         "poll_recurrence",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("series_id", sa.Integer(), nullable=False),
@@ -2085,36 +2057,6 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_secret_fingerprint_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_secret_fingerprint")),
     )
-    op.create_table(
-        "signature",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("participant_number", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("organization", sa.String(), nullable=False),
-        sa.Column("normalized_organization", sa.String(), nullable=False),
-        sa.Column("text_digest", sa.String(), nullable=False),
-        sa.Column("changed_seq", sa.Integer(), nullable=True),
-        sa.Column("signed_at", sa.DateTime(timezone=True), nullable=False),
-        sa.Column("confirmer_number", sa.Integer(), nullable=True),
-        sa.Column("verifying_email_domain", sa.String(), nullable=False),
-        sa.Column("audit_salt", sa.String(), nullable=False),
-        sa.ForeignKeyConstraint(
-            ["group_id", "confirmer_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_signature_group_id_confirmer_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "participant_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_signature_group_id_participant_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_signature_group_id_group")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_signature_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", "participant_number", name=op.f("pk_signature")),
-    )
-    with op.batch_alter_table("signature", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_signature_group_id"), ["group_id"], unique=False)
-
     op.create_table(
         "turn_assignment",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -2236,43 +2178,6 @@ def upgrade() -> None:
         batch_op.create_index("ix_action_item_due", ["group_id", "state", "due_at"], unique=False)
         batch_op.create_index("ix_action_item_poll", ["group_id", "poll_id"], unique=False)
         batch_op.create_index(batch_op.f("ix_action_item_previous_id"), ["previous_id"], unique=False)
-
-    op.create_table(
-        "alternate",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("membership_id", sa.Integer(), nullable=False),
-        sa.Column("alternate_membership_id", sa.Integer(), nullable=False),
-        sa.Column("requested_at", sa.DateTime(timezone=True), nullable=False),
-        sa.Column("accepted_at", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("ended_at", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("proxy_until", sa.DateTime(timezone=True), nullable=True),
-        sa.ForeignKeyConstraint(
-            ["alternate_membership_id"], ["membership.id"], name=op.f("fk_alternate_alternate_membership_id_membership")
-        ),
-        sa.ForeignKeyConstraint(
-            ["membership_id"], ["membership.id"], name=op.f("fk_alternate_membership_id_membership")
-        ),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_alternate")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("alternate", schema=None) as batch_op:
-        batch_op.create_index(
-            "ix_alternate_accepted",
-            ["alternate_membership_id"],
-            unique=True,
-            sqlite_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL AND proxy_until IS NULL"),
-            postgresql_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL AND proxy_until IS NULL"),
-        )
-        batch_op.create_index(
-            batch_op.f("ix_alternate_alternate_membership_id"), ["alternate_membership_id"], unique=False
-        )
-        batch_op.create_index(
-            "ix_alternate_member",
-            ["membership_id"],
-            unique=True,
-            sqlite_where=sa.text("ended_at IS NULL"),
-            postgresql_where=sa.text("ended_at IS NULL"),
-        )
 
     op.create_table(
         "appeal_case",
@@ -2470,7 +2375,6 @@ def upgrade() -> None:
             "exclusion",
             sa.Enum(
                 "recused",
-                "away",
                 "left_uncounted",
                 "left_still_counted",
                 name="exclusionreason",
@@ -2480,22 +2384,10 @@ def upgrade() -> None:
             nullable=True,
         ),
         sa.Column("exclusion_seq", sa.Integer(), nullable=True),
-        sa.Column("represented_number", sa.Integer(), nullable=True),
-        sa.Column("proxy_number", sa.Integer(), nullable=True),
         sa.ForeignKeyConstraint(
             ["group_id", "number"],
             ["participant.group_id", "participant.number"],
             name=op.f("fk_roll_entry_group_id_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "proxy_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_roll_entry_group_id_proxy_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "represented_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_roll_entry_group_id_represented_number_participant"),
         ),
         sa.ForeignKeyConstraint(
             ["membership_id"], ["membership.id"], name=op.f("fk_roll_entry_membership_id_membership")
