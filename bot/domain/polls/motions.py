@@ -1,4 +1,4 @@
-"""What a recall or a vote on amendments proposes, as it stood when the poll opened."""
+"""What a recall proposes, as it stood when the poll opened."""
 
 from datetime import datetime
 
@@ -17,20 +17,3 @@ class Recall:
     role: Role
     term_ends_at: datetime | None
     """The end of the holder's term."""
-
-
-@frozen
-class AmendmentOption:
-    """One amendment on a ballot."""
-
-    objection_number: int
-    text_seq: int
-    """The audit entry with the wording that voters saw, even if its author has edited it since."""
-
-
-@frozen
-class AmendmentBallot:
-    """The amendments to an item in the order of the poll's options, and a hash of the text that they would replace."""
-
-    item_text_hash: str
-    options: tuple[AmendmentOption, ...]

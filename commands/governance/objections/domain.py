@@ -1,9 +1,8 @@
-"""The values that services return and that Undo keeps, and the rules for amendments and comments."""
+"""The values that services return and that Undo keeps, and the rules for comments."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
 from typing import NamedTuple
 
 from bot.blocks import Block
@@ -100,15 +99,6 @@ class CommentsAnswered:
 
 
 @frozen
-class AmendmentVote:
-    """A ranked vote on amendments that has just opened."""
-
-    ranking: Poll
-    parent: Poll
-    parent_extended_until: datetime | None
-
-
-@frozen
 class Settlement:
     """What Undo needs to reinstate an objection that was resolved, withdrawn or overruled."""
 
@@ -145,16 +135,6 @@ class ItemChange(NamedTuple):
 def collapse_whitespace(text: str) -> str:
     """Replace each run of whitespace with one space, and strip both ends."""
     return " ".join(text.split())
-
-
-def is_new_wording(item: Poll, wording: str) -> bool:
-    """Return whether a proposed wording differs from an item's text in more than whitespace.
-
-    A wording without letters or digits does not count, because people enter a dash when they have nothing
-    to propose.
-    """
-    current = item.text or item.question
-    return any(char.isalnum() for char in wording) and collapse_whitespace(wording) != collapse_whitespace(current)
 
 
 def is_comment_requested(poll: Poll, choice: ObjectionKindChoice | None) -> bool:

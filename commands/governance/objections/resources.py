@@ -17,7 +17,6 @@ from commands.common.context import Context
 from commands.governance.objections import permissions, schemas
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
-    AcceptAmendment,
     DeleteComment,
     EditComment,
     EscalateCommentToObjection,
@@ -32,7 +31,6 @@ from commands.governance.objections.commands import (
     ShowCommentDisposition,
     ShowObjection,
     SupportObjection,
-    VoteOnAmendments,
     WithdrawObjection,
 )
 from commands.governance.objections.selectors import available_buttons, comment_impact
@@ -283,7 +281,6 @@ RESOURCES = (
     Query("polls/{poll}/disposition", ShowCommentDisposition, get_disposition, Filters),
     Query("objections/{objection}", ShowObjection, get_objection),
     Mutation("polls/{poll}/objections", RaiseObjection, returns="objections/{objection}"),
-    Mutation("objections/{objection}/accept", AcceptAmendment, returns="objections/{objection}"),
     Mutation("objections/{objection}/escalate", EscalateCommentToObjection, returns="objections/{objection}"),
     Mutation("objections/{objection}/hide", HideComment, returns="objections/{objection}"),
     Mutation("objections/{objection}/maintain", MaintainObjection, returns="objections/{objection}"),
@@ -295,5 +292,4 @@ RESOURCES = (
     Mutation("objections/{objection}/reply", ReplyToComment, returns="objections/{objection}"),
     Mutation("objections/{objection}/edit", EditComment, returns="objections/{objection}"),
     Mutation("objections/{objection}/delete", DeleteComment, returns="objections/{objection}"),
-    Mutation("amendment-polls", VoteOnAmendments, returns="polls/{poll}"),
 )

@@ -381,19 +381,6 @@ async def test_rough_consensus_of_an_earlier_release_can_still_adopt(world: Worl
     assert await is_decided(ana)
 
 
-async def test_late_amendment_moves_the_deadline_as_an_edit_does(world: World) -> None:
-    ana, ben, cleo, *_ = await create_five(world)
-    await ana.send('/consensus "Report" items:"Purpose | Retention"')
-    await world.advance(days=6)
-    await cleo.send('/object P-1.1 "Vague" resolve:"To share tea"')
-
-    await ben.send("/amendment accept O-1")
-
-    assert "Closes Thursday 10 December" in await read(ana)
-    await cleo.send("/objection resolve O-1")
-    assert "To share tea: Passed" in await read_result(ana)
-
-
 async def test_chair_cannot_count_the_silence_of_unreached_members(world: World) -> None:
     ana, ben, *others = await create_five(world, "gnso-working-group")
     for member in others:

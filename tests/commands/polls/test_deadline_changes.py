@@ -64,14 +64,6 @@ async def test_public_call_is_never_shortened(world: World) -> None:
     assert "cannot be shortened" in await move_deadline(ana, 20, "refusal")
 
 
-async def test_poll_is_not_shortened_during_a_vote_on_an_amendment(world: World) -> None:
-    ana, ben, *_ = await create_group(world)
-    await ana.send('/poll "Adopt?" items:"Fees | Venue" closes:"in 30 days"')
-    await ben.send('/object P-1.1 "Too high" resolve:"No fees."')
-    await ana.send('/amendment vote P-1.1 closes:"in 7 days"')
-    assert "amendment" in await move_deadline(ana, 6, "refusal")
-
-
 async def test_deadline_in_an_edit_leads_to_its_own_form(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Adopt?"')

@@ -34,16 +34,6 @@ async def test_every_edit_leaves_time_to_vote_again(world: World) -> None:
     assert await get_length(world) == timedelta(days=2, hours=3)
 
 
-async def test_amendment_adopted_by_vote_leaves_time_to_vote_again(world: World) -> None:
-    ana, ben, cleo, _ = await extend_twice(world, "P-1.1", 'items:"Fees | Venue"')
-    await cleo.send('/object P-1.1 "Too high" resolve:"By nothing."')
-    await ana.send('/amendment vote P-1.1 closes:"in 48 hours"')
-    for actor in (ana, ben, cleo):
-        await actor.send('/vote P-2 "1"')
-    await world.advance(days=2)
-    assert await get_length(world) == timedelta(days=4, hours=3)
-
-
 async def test_edit_never_moves_a_fixed_deadline(world: World) -> None:
     ana, ben, *_ = await create_group(world, charter="alac-no-objection")
     await ana.send('/call "Raise the fee?"')

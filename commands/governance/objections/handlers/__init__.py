@@ -1,1 +1,1 @@
-"""Command handlers for objections, amendments and comments."""
+"""Command handlers for objections and comments."""

@@ -15,7 +15,6 @@ from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
-    AcceptAmendment,
     ConfirmEmailedComment,
     ConsentChoice,
     DeleteComment,
@@ -26,7 +25,6 @@ from commands.governance.objections.commands import (
     OverruleObjection,
     ResolveObjection,
     RespondToObjection,
-    VoteOnAmendments,
     WithdrawObjection,
 )
 from commands.governance.objections.views import cards, discussion
@@ -58,8 +56,6 @@ def list_objection_buttons(ctx: Context, objection: Objection) -> list[Button]:
         offer(Text("Respond"), RespondToObjection, permissions.require_can_respond)
     if is_member and not objection.is_comment and passes_guard(permissions.require_can_respond, ctx, objection):
         buttons += list_vote_buttons(objection.poll)
-    if is_facilitator:
-        buttons += _list_amendment_buttons(ctx, objection)
     if objection.state == ObjectionStatus.ANSWERED and passes_guard(permissions.require_can_maintain, ctx, objection):
         buttons += cards.make_resolve_or_maintain_buttons(objection)
     if is_member and passes_guard(permissions.require_can_support, ctx, objection):
@@ -101,33 +97,6 @@ def _can_make_promised_change(ctx: Context, objection: Objection) -> bool:
 
 def _has_role(ctx: Context, lowest: Role) -> bool:
     return ctx.membership_or_none is not None and ctx.membership.effective_role.rank >= lowest.rank
-
-
-def _list_amendment_buttons(ctx: Context, objection: Objection) -> list[Button]:
-    """List a facilitator's buttons for accepting an amendment or putting it to a vote.
-
-    The accept button records which version of the wording the facilitator has read.
-    """
-    if not objection.poll.item_number or not objection.remedy:
-        return []
-    buttons = []
-    if passes_guard(permissions.require_can_accept_amendment, ctx, objection):
-        buttons.append(
-            button_for(
-                Text("Accept amendment"),
-                partial(AcceptAmendment, objection=objection, version=str(objection.text_seq)),
-                objection.group_id,
-            )
-        )
-    if passes_guard(permissions.require_can_open_amendment_vote, ctx, objection.poll):
-        buttons.append(
-            button_for(
-                Text("Open amendment vote"),
-                partial(VoteOnAmendments, item=objection.poll),
-                objection.group_id,
-            )
-        )
-    return buttons
 
 
 def _list_discussion_buttons(ctx: Context, comment: Objection) -> Iterable[Button]:

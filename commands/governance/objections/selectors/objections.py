@@ -1,4 +1,4 @@
-"""Finding and suggesting objections, their amendments and their authors."""
+"""Finding and suggesting objections and their authors."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
 from commands.common.context import Context
-from commands.governance.objections import domain
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.views import cards
 from commands.polls.services import guests
@@ -119,13 +118,3 @@ def find_author_participant_number(ctx: Context, objection: Objection) -> Partic
         if membership is None or membership.person_id != people.find_person_id(ctx.tx, AccountRef.parse(account)):
             return None
     return ParticipantNumber(int(participant)) if participant else None
-
-
-def list_amendments(tx: UnitOfWork, item: Poll) -> list[Objection]:
-    """List the unresolved objections that propose a new wording for an item, oldest first."""
-    raised = objections.list_for_poll(tx, item.id)
-    return [
-        objection
-        for objection in raised
-        if objection.state in UNRESOLVED_STATUSES and domain.is_new_wording(item, objection.remedy)
-    ]

@@ -120,7 +120,7 @@ def render_objection(
     """
     texts = [_format_statement(objection, objection.poll.item_number if show_item_number else "")]
     if objection.remedy:
-        texts.append(format_remedy(format_text_or_erased_placeholder(objection.remedy), objection.poll.item_number))
+        texts.append(format_remedy(format_text_or_erased_placeholder(objection.remedy)))
     if supporters:
         names = join_and(*supporters)
         texts.append(
@@ -151,13 +151,9 @@ def render_objection(
     return to_blocks([above, join_lines(*texts), ButtonRow(buttons)])
 
 
-def format_remedy(remedy: LazyText, item_number: str) -> LazyText:
-    """Format what would resolve an objection. For an item, that is an amendment."""
-    return (
-        Text("Proposed amendment: {amendment}", amendment=remedy)
-        if item_number
-        else Text("Proposed solution: {amendment}", amendment=remedy)
-    )
+def format_remedy(remedy: LazyText) -> LazyText:
+    """Format what would resolve an objection."""
+    return Text("Proposed solution: {amendment}", amendment=remedy)
 
 
 def _format_statement(objection: Objection, item_number: str) -> LazyText:

@@ -277,7 +277,7 @@ async def test_closed_poll_cannot_be_given_a_motion(world: World) -> None:
 async def test_motion_cannot_be_pointed_at_something_else(world: World) -> None:
     await create_history(world)
     await play_lines(world, "ben: /member recall @ana")
-    for column, value in {"recall": "NULL", "amendments": "'[]'", "charter_id": "1", "amended_item_id": "1"}.items():
+    for column, value in {"recall": "NULL", "charter_id": "1"}.items():
         problems = list_problems(world.url, f"UPDATE poll_motion SET {column} = {value}")
         assert problems == describe_change("Poll P-4", column)
 

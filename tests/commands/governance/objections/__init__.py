@@ -1,1 +1,1 @@
-"""Tests of objections, amendments and comments."""
+"""Tests of objections and comments."""
