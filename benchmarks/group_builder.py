@@ -47,13 +47,12 @@ class BenchGroup:
         await self.run_command(CREATOR, '/group create "Bench"')
         await self.run_command(CREATOR, "/member join government")
 
-    async def populate(self, item_count: int = 0) -> None:
-        """Add all members and open a poll, which is multipart if `item_count` is not zero."""
+    async def populate(self) -> None:
+        """Add all members and open a poll."""
         if not self._request_count:
             await self.create()
         await self.app.store.write(self._insert_members, long=True)
-        items_option = f' items:"{"|".join(f"Chapter {n}" for n in range(1, item_count + 1))}"' if item_count else ""
-        await self.run_command(CREATOR, f'/poll open "Adopt the draft?" closes:"in 7 days"{items_option}')
+        await self.run_command(CREATOR, '/poll open "Adopt the draft?" closes:"in 7 days"')
 
     def _insert_members(self, tx: UnitOfWork) -> None:
         stakeholders = [row[0] for row in list(tx.exec(sa.select(get_table(StakeholderGroup).c.id)))]
@@ -143,7 +142,7 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
     """Insert one ballot per member into a poll."""
     poll = polls.find_by_id(tx, poll_id)
     assert poll is not None
-    digest = poll.text_versions.ballot_digest
+    digest = poll.current_text_digest
     ballots = [
         {
             "group_id": poll.group_id,
@@ -157,7 +156,6 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
             "cast_at": poll.opens_at,
             "entered_by_number": None,
             "changed_seq": None,
-            "is_unfinished": False,
             "is_inherited": False,
         }
         for number in range(size)

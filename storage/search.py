@@ -54,7 +54,7 @@ class Passage(NamedTuple):
     author_name: str = ""
     """Only for a note or a vote's reason."""
     poll_short_id: str | None = None
-    """The poll or item on which a reason was given."""
+    """The poll on which a reason was given."""
 
 
 @dataclass(slots=True)
@@ -73,7 +73,7 @@ class Record:
 def list_poll_records(
     session: Session, group_id: int, since: datetime, named_vote_states: Sequence[tuple[VoteVisibility, PollStatus]]
 ) -> list[Record]:
-    """List the polls that began at or after `since`. The items of a multipart poll are passages of that poll.
+    """List the polls that began at or after `since`.
 
     The reasons for votes are read only from polls whose visibility and state are in `named_vote_states`.
     """
@@ -82,17 +82,11 @@ def list_poll_records(
         col(Poll.number), col(Poll.id), col(Poll.question), col(Poll.text), col(Poll.options), POLL_BEGAN_AT
     )
     records: dict[int, Record] = {}
-    # A multipart poll is stored before its items, which share its number.
     for number, poll_id, question, text, options, began_at in session.exec(
         polls.where(is_visible).order_by(col(Poll.id))
     ):
         passages = [Passage(text), Passage(" · ".join(options))]
-        if number in records:
-            records[number].passages += [Passage(question), *passages]
-        else:
-            records[number] = Record(
-                RecordKind.POLL, format_short_id("P", number), question, began_at, passages, poll_id
-            )
+        records[number] = Record(RecordKind.POLL, format_short_id("P", number), question, began_at, passages, poll_id)
 
     decisions = sa.select(col(Poll.number), col(Decision.number), col(Decision.decided_at), col(Decision.rationale))
     for poll_number, number, decided_at, rationale in session.exec(
@@ -155,7 +149,6 @@ def _list_reasons(session: Session, polls: sa.ColumnElement[bool]) -> Iterator[t
     query = (
         sa.select(
             col(Poll.number),
-            sa.func.min(col(Poll.item_number)),
             col(Ballot.reason),
             col(Membership.name),
             col(Poll.method),
@@ -163,12 +156,10 @@ def _list_reasons(session: Session, polls: sa.ColumnElement[bool]) -> Iterator[t
         .join_from(Poll, Ballot, col(Ballot.poll_id) == Poll.id)
         .join(Membership, col(Membership.id) == Ballot.membership_id)
         .where(polls, HAS_REASON_CONDITION, is_counted_condition(col(Poll.id)))
-        # A vote on several items stores its reason with each.
-        .group_by(col(Poll.number), col(Poll.method), col(Membership.id), col(Ballot.reason))
-        .order_by(sa.func.min(col(Ballot.cast_at)), col(Membership.id))
+        .order_by(col(Ballot.cast_at), col(Membership.id))
     )
-    for number, item_number, reason, name, method in session.exec(query):
-        short_id = format_short_id("P", number, item_number)
+    for number, reason, name, method in session.exec(query):
+        short_id = format_short_id("P", number)
         kind = PassageKind.ANSWER if method is VotingMethod.ANSWERS else PassageKind.REASON
         yield number, Passage(reason, kind, author_name=name, poll_short_id=short_id)
 

@@ -8,15 +8,11 @@ from typing import Final
 
 LIST_SEPARATORS: Final = ",，、،|;；؛"
 """Characters that separate the items of a list, in all supported scripts."""
-SHORT_ID_ITEM_SUFFIX_PATTERN: Final = r"(?:\.[0-9]{1,4}){1,4}"
-"""The pattern of the item suffix in a short id: `.35.2` in `P-7.35.2`."""
 _NEEDS_NO_QUOTES: Final = re.compile(rf"""(?!//|['‘])[^\s"“„”«»:：={LIST_SEPARATORS}\\]+""")
 _QUOTED_ITEM: Final = re.compile(r'"([^"]*)"|“([^”]*)”|«([^»]*)»')
 CYRILLIC_TO_LATIN: Final = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))
 """The Latin letter for each letter that a Russian keyboard produces in a short id."""
-CYRILLIC_SHORT_ID_PATTERN: Final = re.compile(
-    rf"[{''.join(CYRILLIC_TO_LATIN)}]-[0-9]{{1,9}}(?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?"
-)
+CYRILLIC_SHORT_ID_PATTERN: Final = re.compile(rf"[{''.join(CYRILLIC_TO_LATIN)}]-[0-9]{{1,9}}")
 
 
 def quote_argument(value: str) -> str:

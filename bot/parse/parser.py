@@ -39,7 +39,7 @@ from bot.parse.tokenizer import (
     SHORT_ID_PATTERN,
     UnclosedQuoteError,
     join_tokens_as_typed,
-    parse_short_id_with_item,
+    parse_short_id_number,
     tokenize_line,
 )
 from bot.parse.usage import make_excess_words_error, make_unbound_tokens_error
@@ -281,6 +281,5 @@ def expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
     return replace(first, batched_commands=others)
 
 
-def _get_sort_key(short_id: str) -> tuple[int, ...]:
-    number, item = parse_short_id_with_item(short_id, short_id[0].casefold())
-    return number, *map(int, filter(None, item.split(".")))
+def _get_sort_key(short_id: str) -> int:
+    return parse_short_id_number(short_id, short_id[0].casefold())

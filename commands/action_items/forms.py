@@ -26,14 +26,10 @@ from storage.action_items import ActionItem
 from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.members import memberships
-from storage.polls.polls import Poll
 
 _MAX_MENUS = 20
 """The most assignees that a page shows, each in a menu of all members."""
 _EACH_CHOICES = (Suggestion("yes", Text("Each person")), Suggestion("no", Text("Any one of them")))
-_ITEM_FIELD = FormField(
-    "item", Text("Item"), hint=Text("Enter the item number, or leave blank for the whole poll."), max_length=20
-)
 _LABEL_FIELD = FormField(
     "workstream",
     Text("Label"),
@@ -70,7 +66,7 @@ def customize_action_item_form(ctx: Context, arguments: Mapping[str, Any], form:
     if form.is_full and len(assignees) < 2:  # A full form is drawn again when they change.
         form = form.remove_fields("each")
     if form.path == AddActionItem.path and (poll := arguments.get("poll")):
-        form = _add_follow_up_fields(form, poll)
+        form = _add_workstream_field(form)
         if poll.collects_answers and ctx.group.public_from is not None:
             hint = Text("Only members can read answers, but this text and the assignee’s name will be public.")
             form = form.update_field("text", hint=hint)
@@ -139,10 +135,8 @@ def customize_edit_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     return replace(form, subtitle=format_recurrence(item, ctx.now) or form.subtitle)
 
 
-def _add_follow_up_fields(form: Form, poll: Poll) -> Form:
+def _add_workstream_field(form: Form) -> Form:
     fields = {field.name: field for field in form.fields}
-    if poll.item_count:
-        fields.setdefault(_ITEM_FIELD.name, _ITEM_FIELD)
     if len(fields) < MAX_FORM_FIELDS:
         fields.setdefault(_LABEL_FIELD.name, _LABEL_FIELD)
     return replace(form, fields=tuple(fields.values()))

@@ -12,7 +12,7 @@ from typing import Final
 
 from bot.domain.polls.methods import VotingMethod
 from bot.i18n import Code, Text
-from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
+from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from storage import audit
 from storage.audit_kinds import BallotAudit, MemberAudit, ObjectionAudit, PollAudit
@@ -97,11 +97,11 @@ def _get_objection_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[st
 
 
 def _get_poll_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[str, Text]:
-    key = (entry.group_id, *parse_short_id_with_item(entry.subject, "p"))
+    key = (entry.group_id, parse_short_id_number(entry.subject, "p"))
     poll = tx.read_once((polls.find_by_number, key), lambda: polls.find_by_number(tx, *key))
     if poll is None:
         return {}
-    if poll.shared_at and not poll.item_number and entry.kind in _DRAFT_LABELS:
+    if poll.shared_at and entry.kind in _DRAFT_LABELS:
         opening = audit.find_latest_of_kind(tx, entry.group_id, entry.subject, PollAudit.OPENED)
         if opening is None or entry.seq < opening.seq:
             return _DRAFT_LABELS

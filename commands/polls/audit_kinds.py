@@ -81,11 +81,6 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         lambda n: Plural("{n} poll cancelled", "{n} polls cancelled", n=n),
         visibility=AuditVisibility.PUBLIC,
     ),
-    PollAudit.ITEM_CANCELLED: PrivilegedAct(
-        Text("Poll item cancelled"),
-        lambda n: Plural("{n} poll item cancelled", "{n} poll items cancelled", n=n),
-        visibility=AuditVisibility.PUBLIC,
-    ),
     PollAudit.RESULT_WITHDRAWN: OrdinaryAct(Text("Closed poll reopened"), visibility=AuditVisibility.PUBLIC),
     PollAudit.TIME_CHANGED: OrdinaryAct(Text("Chosen time changed"), visibility=AuditVisibility.PUBLIC),
     PollAudit.TIME_WITHDRAWN: OrdinaryAct(
@@ -95,11 +90,6 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
     PollAudit.REOPENED: PrivilegedAct(
         Text("Cancelled poll reopened"),
         lambda n: Plural("{n} poll reopened", "{n} polls reopened", n=n),
-        visibility=AuditVisibility.PUBLIC,
-    ),
-    PollAudit.CLOSED_EARLY: PrivilegedAct(
-        Text("Voting closed early"),
-        lambda n: Plural("{n} multipart poll closed early", "{n} multipart polls closed early", n=n),
         visibility=AuditVisibility.PUBLIC,
     ),
     PollAudit.CLOSED: PrivilegedAct(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import sqlalchemy as sa
-from sqlmodel import col, func, select
+from sqlmodel import col, select
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.domain.members import CallerInfo
@@ -54,7 +54,7 @@ def _is_on_roll_condition(member: Member) -> sa.ColumnElement[bool]:
         Membership.group_id == member.group_id, Membership.number == member.participant_number
     )
     return sa.exists().where(
-        col(RollEntry.poll_id) == func.coalesce(Poll.parent_id, Poll.id),
+        col(RollEntry.poll_id) == Poll.id,
         col(RollEntry.membership_id).in_(membership_ids),
     )
 

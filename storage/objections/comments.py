@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import sqlalchemy as sa
 from sqlalchemy.orm import aliased
@@ -24,11 +24,10 @@ from storage.objections.objections import (
     ObjectionKind,
     ObjectionStatus,
     ResponseDisposition,
-    is_about_poll_condition,
     select_public_comment_poll_ids,
     update_objections,
 )
-from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
+from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
 
@@ -57,7 +56,7 @@ _IS_CANCELLED = sa.exists().where(
 AWAITS_RESPONSE_CONDITION = (
     (col(Objection.state) == ObjectionStatus.OPEN) & (col(Objection.response_seq).is_(None)) & ~_IS_CANCELLED
 )
-"""The condition that a comment awaits a response. Comments on a cancelled item cannot be answered."""
+"""The condition that a comment awaits a response. Comments on a cancelled poll cannot be answered."""
 
 
 def _count_where(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[int]:
@@ -73,17 +72,17 @@ _COUNTS = sa.select(func.count(), _count_where(AWAITS_RESPONSE_CONDITION), *_OPI
 )
 
 
-_COUNTS_FOR_POLL = _COUNTS.where(is_about_poll_condition(sa.bindparam("poll_id")))
+_COUNTS_FOR_POLL = _COUNTS.where(col(Objection.poll_id) == sa.bindparam("poll_id"))
 
 
 def count_comments(session: Session, poll_id: int) -> CommentCounts:
-    """Count the comments on a poll and its items, except withdrawn or hidden ones and those on cancelled items."""
+    """Count the comments on a poll, except withdrawn or hidden ones. A cancelled poll has none."""
     return CommentCounts(*session.exec(_COUNTS_FOR_POLL, params={"poll_id": poll_id}).one())
 
 
 def count_comments_by_poll(session: Session, poll_ids: Collection[int]) -> dict[int, CommentCounts]:
     """Count the comments on each poll, as `count_comments` does."""
-    rows = session.exec_each({poll_id: _COUNTS.where(is_about_poll_condition(poll_id)) for poll_id in poll_ids})
+    rows = session.exec_each({poll_id: _COUNTS.where(col(Objection.poll_id) == poll_id) for poll_id in poll_ids})
     return {poll_id: CommentCounts(*row) for poll_id, [row] in rows.items()}
 
 
@@ -110,7 +109,7 @@ def count_group_comments(session: Session, group_id: int) -> CommentCounts:
 def list_newest(
     session: Session, poll_id: int, limit: int, offset: int = 0, before_number: int | None = None
 ) -> list[Objection]:
-    """List a page of the comments on a poll and its items, newest first, without their replies.
+    """List a page of the comments on a poll, newest first, without their replies.
 
     A withdrawn or hidden one is listed only if it has replies.
     """
@@ -119,7 +118,7 @@ def list_newest(
         col(_COMMENT.state) == ObjectionStatus.POSTED,
     )
     query = OBJECTION_QUERY.where(
-        is_about_poll_condition(poll_id),
+        col(Objection.poll_id) == poll_id,
         _IS_COMMENT,
         col(Objection.parent_id).is_(None),
         col(Objection.state).not_in(_REMOVED_STATUSES) | has_replies,
@@ -139,23 +138,20 @@ def list_replies(session: Session, parents: Collection[Objection]) -> list[Objec
     return list(session.exec(query.order_by(col(Objection.id))))
 
 
-def list_ordered_by_poll_item(
+def list_oldest(
     session: Session, poll_id: int, limit: int, offset: int = 0, after_number: int | None = None
 ) -> list[Objection]:
-    """List the comments that `count_comments` counts, item by item, oldest first."""
-    query = OBJECTION_QUERY.where(is_about_poll_condition(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED)
+    """List the comments that `count_comments` counts, oldest first."""
+    query = OBJECTION_QUERY.where(col(Objection.poll_id) == poll_id, *_ARE_COMMENTS, ~_IS_CANCELLED)
     if after_number is not None:
-        last = select(_COMMENT.poll_id, _COMMENT.number).where(
-            _COMMENT.group_id == Objection.group_id, _COMMENT.number == after_number
-        )
-        query = query.where(sa.tuple_(col(Objection.poll_id), col(Objection.number)) > last.scalar_subquery())
-    statement = query.order_by(col(Objection.poll_id), col(Objection.number)).limit(limit).offset(offset)
+        query = query.where(col(Objection.number) > after_number)
+    statement = query.order_by(col(Objection.number)).limit(limit).offset(offset)
     return list(session.exec(statement))
 
 
 def _count_by_poll(session: Session, poll_ids: Collection[int], *conditions: sa.ColumnElement[bool]) -> dict[int, int]:
     query = select(func.count()).where(*conditions)
-    rows = session.exec_each({poll_id: query.where(is_about_poll_condition(poll_id)) for poll_id in poll_ids})
+    rows = session.exec_each({poll_id: query.where(col(Objection.poll_id) == poll_id) for poll_id in poll_ids})
     return {poll_id: count for poll_id, [(count,)] in rows.items()}
 
 
@@ -175,7 +171,7 @@ def count_accepted_by_poll(session: Session, poll_ids: Collection[int]) -> dict[
 
 def list_unanswered(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the unanswered comments, confirmed ones first and then oldest first."""
-    query = OBJECTION_QUERY.where(is_about_poll_condition(poll_id), _IS_COMMENT, AWAITS_RESPONSE_CONDITION)
+    query = OBJECTION_QUERY.where(col(Objection.poll_id) == poll_id, _IS_COMMENT, AWAITS_RESPONSE_CONDITION)
     statement = query.order_by(col(Objection.is_unconfirmed), col(Objection.number)).limit(limit)
     return list(session.exec(statement))
 
@@ -197,7 +193,7 @@ def count_unanswered_by_poll(
 
 
 def list_accepted(session: Session, poll_id: int, limit: int) -> list[Objection]:
-    """List the comments on exactly this poll or item whose response changes the text."""
+    """List the comments on a poll whose response changes the text."""
     changes = col(Objection.resolution) == ResponseDisposition.CHANGES
     query = OBJECTION_QUERY.where(col(Objection.poll_id) == poll_id, *_ARE_COMMENTS, changes)
     statement = query.order_by(col(Objection.number)).limit(limit)
@@ -227,32 +223,18 @@ _POLL_COLUMNS = (
     col(Poll.question),
     col(Poll.closes_at),
 )
-_ITEM = aliased(Poll, name="item")
 _UNANSWERED_POLLS = (
     sa.select(*_POLL_COLUMNS, func.count())
-    .join(_ITEM, (col(_ITEM.id) == Poll.id) | (col(_ITEM.parent_id) == Poll.id))
-    .join(Objection, col(Objection.poll_id) == _ITEM.id)
+    .join(Objection, col(Objection.poll_id) == Poll.id)
     .where(
         col(Poll.method) == VotingMethod.COMMENTS,
         col(Poll.state) != PollStatus.CANCELLED,
-        IS_TOP_LEVEL_CONDITION,
         _IS_COMMENT,
         AWAITS_RESPONSE_CONDITION,
     )
     .group_by(*_POLL_COLUMNS)
     .order_by(col(Poll.closes_at), col(Poll.id))
 )
-
-
-_SELECTED = aliased(Poll, name="selected")
-
-
-def _is_poll_or_parent(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
-    """Build the condition that a poll is among the selected ones, or has an item that is."""
-    parent_ids = select(func.coalesce(col(_SELECTED.parent_id), col(_SELECTED.id))).where(
-        col(_SELECTED.id).in_(poll_ids)
-    )
-    return col(Poll.id).in_(parent_ids)
 
 
 _IS_RESPONDER = sa.exists().where(
@@ -262,7 +244,7 @@ _IS_RESPONDER = sa.exists().where(
     (col(Membership.number) == Poll.proposer_number) | IS_FACILITATOR_CONDITION,
 )
 _TO_ANSWER = _UNANSWERED_POLLS.where(
-    _is_poll_or_parent(select_public_comment_poll_ids(sa.bindparam("person_id"), ObjectionStatus.OPEN)), _IS_RESPONDER
+    col(Poll.id).in_(select_public_comment_poll_ids(sa.bindparam("person_id"), ObjectionStatus.OPEN)), _IS_RESPONDER
 ).limit(sa.bindparam("limit"))
 
 
@@ -311,7 +293,7 @@ _WITH_OPEN_COMMENTS = select(_COMMENT.poll_id).where(
     _COMMENT.kind == ObjectionKind.PUBLIC_COMMENT,
     _COMMENT.state == ObjectionStatus.OPEN,
 )
-_OF_GROUP = _UNANSWERED_POLLS.where(_is_poll_or_parent(_WITH_OPEN_COMMENTS))
+_OF_GROUP = _UNANSWERED_POLLS.where(col(Poll.id).in_(_WITH_OPEN_COMMENTS))
 
 
 def list_polls_with_unanswered_comments(session: Session, group_id: int) -> list[PollWithUnansweredComments]:
@@ -332,7 +314,7 @@ def list_author_ids_with_withheld_response(session: Session, poll_id: int) -> li
 def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[PersonId]:
     is_author = (col(Membership.group_id) == Objection.group_id) & (col(Membership.number) == Objection.author_number)
     query = select(col(Membership.person_id)).distinct().join(Objection, is_author)
-    return list(session.exec(query.where(_IS_COMMENT, is_about_poll_condition(poll_id), condition)))
+    return list(session.exec(query.where(_IS_COMMENT, col(Objection.poll_id) == poll_id, condition)))
 
 
 # Changes
@@ -367,7 +349,7 @@ def respond_to_identical_comments(
 
 def publish_withheld_responses(session: Session, poll_id: int) -> None:
     """Publish the responses that were being withheld."""
-    held = is_about_poll_condition(poll_id), col(Objection.state) == ObjectionStatus.RESPONSE_WITHHELD
+    held = col(Objection.poll_id) == poll_id, col(Objection.state) == ObjectionStatus.RESPONSE_WITHHELD
     session.exec(sa.update(Objection).where(*held).values(state=ObjectionStatus.ANSWERED))
 
 
@@ -407,6 +389,6 @@ def list_hiding_rulings(session: Session, poll_id: int) -> list[HiddenComments]:
     )
     is_hidden = _IS_COMMENT, col(Objection.state) == ObjectionStatus.HIDDEN
     statement = (
-        query.where(is_about_poll_condition(poll_id), *is_hidden).group_by(*ruling).order_by(col(Objection.ruling_seq))
+        query.where(col(Objection.poll_id) == poll_id, *is_hidden).group_by(*ruling).order_by(col(Objection.ruling_seq))
     )
     return [HiddenComments(*row) for row in session.exec(statement).all()]

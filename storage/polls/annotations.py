@@ -8,7 +8,7 @@ from sqlmodel import col
 from storage.db.session import Session
 from storage.disclosures import Disclosure
 from storage.members.memberships import make_participant_name_expression
-from storage.objections.objections import Objection, ObjectionKind, is_about_poll_condition
+from storage.objections.objections import Objection, ObjectionKind
 from storage.polls.exclusions import DEPARTED_VOTER_COUNT_QUERY, RECUSAL_COUNT_QUERY
 from storage.polls.poll_changes import PollChange
 from storage.polls.poll_series import PollRecurrence
@@ -24,7 +24,7 @@ class PollAnnotations(NamedTuple):
     """The number of people who left the channel while the poll was open."""
     has_changes: bool
     has_comments: bool
-    """Whether it or an item has comments, including hidden and withdrawn ones."""
+    """Whether it has comments, including hidden and withdrawn ones."""
     has_disclosures: bool
     is_recurring: bool
 
@@ -35,13 +35,13 @@ _ANNOTATIONS = sa.select(
     RECUSAL_COUNT_QUERY.correlate(None).scalar_subquery(),
     DEPARTED_VOTER_COUNT_QUERY.correlate(None).scalar_subquery(),
     sa.exists().where(col(PollChange.poll_id) == _POLL_ID),
-    sa.exists().where(is_about_poll_condition(_POLL_ID), col(Objection.kind) != ObjectionKind.OBJECTION),
+    sa.exists().where(col(Objection.poll_id) == _POLL_ID, col(Objection.kind) != ObjectionKind.OBJECTION),
     sa.exists().where(col(Disclosure.poll_id) == _POLL_ID),
     sa.exists().where(col(PollRecurrence.poll_id) == _POLL_ID),
 ).where(col(Poll.id) == _POLL_ID)
 
 
 def get_annotations(session: Session, poll_id: int) -> PollAnnotations:
-    """Return the annotations of a poll or an item."""
+    """Return the annotations of a poll."""
     (row,) = session.read_all(_ANNOTATIONS, poll_id=poll_id)
     return PollAnnotations(*row)

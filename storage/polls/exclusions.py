@@ -16,8 +16,6 @@ from storage.polls.states import ExclusionReason, PollStatus
 from storage.polls.voter_rolls import (
     NOT_EXCLUDED_CONDITION,
     RollEntry,
-    poll_roll_condition,
-    select_roll_poll_id,
 )
 
 
@@ -60,7 +58,7 @@ def find_exclusion(session: Session, poll_id: int, person_id: PersonId) -> Exclu
     query = (
         select(col(RollEntry.exclusion))
         .join_from(RollEntry, Membership, col(Membership.id) == RollEntry.membership_id)
-        .where(poll_roll_condition(poll_id), Membership.person_id == person_id, ~NOT_EXCLUDED_CONDITION)
+        .where(col(RollEntry.poll_id) == poll_id, Membership.person_id == person_id, ~NOT_EXCLUDED_CONDITION)
         .order_by(col(RollEntry.membership_id))
     )
     return session.scalars(query).first()
@@ -95,7 +93,7 @@ def count_uncounted_departed_voters(session: Session, poll_id: int) -> int:
     return session.exec(query).one()
 
 
-DEPARTED_VOTER_COUNT_QUERY = select(func.count()).where(RollEntry.poll_id == select_roll_poll_id(_POLL_ID), _HAS_LEFT)
+DEPARTED_VOTER_COUNT_QUERY = select(func.count()).where(RollEntry.poll_id == _POLL_ID, _HAS_LEFT)
 """Counts the people who left the channel while the poll `poll_id` was open."""
 
 
@@ -104,7 +102,7 @@ _IS_REASON = (
     & (col(PersonalValue.seq) == RollEntry.exclusion_seq)
     & (col(PersonalValue.field) == "reason")
 )
-_IS_RECUSAL = poll_roll_condition(_POLL_ID) & (col(RollEntry.exclusion) == ExclusionReason.RECUSED)
+_IS_RECUSAL = (col(RollEntry.poll_id) == _POLL_ID) & (col(RollEntry.exclusion) == ExclusionReason.RECUSED)
 RECUSAL_COUNT_QUERY = select(func.count()).select_from(RollEntry).where(_IS_RECUSAL)
 """Counts the recusals from the poll `poll_id`."""
 _RECUSALS = (
@@ -121,7 +119,7 @@ def find_recusal(session: Session, poll_id: int, person_id: PersonId) -> RollEnt
     query = (
         select(RollEntry)
         .join(Membership, col(Membership.id) == RollEntry.membership_id)
-        .where(col(RollEntry.poll_id).in_([poll_id, select_roll_poll_id(poll_id)]))
+        .where(col(RollEntry.poll_id).in_([poll_id, poll_id]))
         .where(Membership.person_id == person_id, RollEntry.exclusion == ExclusionReason.RECUSED)
         .order_by(col(RollEntry.poll_id))
     )

@@ -11,7 +11,6 @@ from storage.groups.tables import (
     MEMBERSHIP_NOT_ENDED_CONDITION,
     Membership,
 )
-from storage.polls.polls import Poll
 
 _IS_INTEREST = col(Disclosure.question) == DisclosureQuestion.INTEREST
 
@@ -35,15 +34,3 @@ _DECLARED = select(col(Disclosure.author_number)).where(Disclosure.poll_id == sa
 def list_conflicted_participant_numbers(session: Session, poll_id: int) -> list[ParticipantNumber]:
     """List the participants who have declared an interest in a poll."""
     return list(session.exec(_DECLARED, params={"poll_id": poll_id}))
-
-
-def list_conflicted_poll_item_numbers(session: Session, parent_id: int, participant: ParticipantNumber) -> list[str]:
-    """List the item numbers of a multipart poll in which a participant has an interest. "" is the poll itself."""
-    within = (col(Poll.id) == parent_id) | (col(Poll.parent_id) == parent_id)
-    theirs = sa.exists().where(
-        _IS_INTEREST,
-        col(Disclosure.poll_id) == Poll.id,
-        col(Disclosure.author_number) == participant,
-    )
-    query = select(Poll.item_number).where(within, theirs)
-    return list(session.exec(query))

@@ -13,10 +13,9 @@ from bot.domain.disclosures import DisclosureQuestion
 from bot.ids import ParticipantNumber
 from storage.db.session import Session
 from storage.disclosures import Disclosure
-from storage.objections.objections import Objection, ObjectionKind, ObjectionSupporter, is_about_poll_condition
-from storage.polls.polls import Poll
-from storage.polls.states import ExclusionReason, PollStatus
-from storage.polls.voter_rolls import RollEntry, poll_roll_condition
+from storage.objections.objections import Objection, ObjectionKind, ObjectionSupporter
+from storage.polls.states import ExclusionReason
+from storage.polls.voter_rolls import RollEntry
 
 
 class Involvement(IntEnum):
@@ -40,21 +39,18 @@ def _select_involved(poll_id: int) -> sa.Select[*tuple[Any, ...]]:
     def select_as(kind: Involvement, number: Any) -> sa.Select[*tuple[Any, ...]]:
         return select(number.label("number"), sa.literal(kind.value).label("kind"))
 
-    is_on_cancelled_item = sa.exists().where(
-        col(Poll.id) == Objection.poll_id, col(Poll.id) != poll_id, col(Poll.state) == PollStatus.CANCELLED
-    )
     involved = sa.union_all(
         select_as(Involvement.DECLARED_INTEREST, col(Disclosure.author_number)).where(
             col(Disclosure.poll_id) == poll_id, col(Disclosure.question) == DisclosureQuestion.INTEREST
         ),
         select_as(Involvement.RECUSED, col(RollEntry.number)).where(
-            poll_roll_condition(poll_id), col(RollEntry.exclusion) == ExclusionReason.RECUSED
+            col(RollEntry.poll_id) == poll_id, col(RollEntry.exclusion) == ExclusionReason.RECUSED
         ),
         select_as(Involvement.OBJECTED, col(Objection.author_number)).where(
-            is_about_poll_condition(poll_id), col(Objection.kind) == ObjectionKind.OBJECTION, ~is_on_cancelled_item
+            col(Objection.poll_id) == poll_id, col(Objection.kind) == ObjectionKind.OBJECTION
         ),
         select_as(Involvement.SUPPORTED_OBJECTION, col(ObjectionSupporter.participant_number)).where(
-            col(ObjectionSupporter.objection_id) == Objection.id, is_about_poll_condition(poll_id)
+            col(ObjectionSupporter.objection_id) == Objection.id, col(Objection.poll_id) == poll_id
         ),
     ).subquery()
     return select(involved.c.number, func.min(involved.c.kind)).group_by(involved.c.number)

@@ -13,7 +13,7 @@ from storage.audit_kinds import PollAudit
 from storage.db.base import make_short_id_expression
 from storage.db.session import Session
 from storage.polls.ballots import Ballot
-from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
+from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
 
@@ -25,7 +25,7 @@ class PollRevisions(NamedTuple):
     changed_at: datetime
 
 
-_IS_PROPOSAL = IS_TOP_LEVEL_CONDITION & ~col(Poll.is_check_in)
+_IS_PROPOSAL = ~col(Poll.is_check_in)
 
 
 _ENDED = (
@@ -66,7 +66,7 @@ def list_polls_closing_after(session: Session, group_id: int, since: datetime) -
         select(Poll, func.count(), func.max(col(AuditEntry.created_at)))
         .options(orm.lazyload("*"))
         .join(AuditEntry, about_poll)
-        .where(col(Poll.group_id) == group_id, col(Poll.closes_at) > since, IS_TOP_LEVEL_CONDITION)
+        .where(col(Poll.group_id) == group_id, col(Poll.closes_at) > since)
         .group_by(col(Poll.id))
         .order_by(col(Poll.closes_at), col(Poll.number))
     )

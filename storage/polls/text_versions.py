@@ -1,8 +1,4 @@
-"""Text versions. A ballot stores a digest of the texts that its voter read, and counts while its poll lists it.
-
-An item is read with its poll's heading. The buttons of a multipart poll vote on all of its items, so they carry
-a second digest, which covers the items too.
-"""
+"""Text versions. A ballot or a button has a digest of the texts shown, and is valid while its poll lists it."""
 
 from __future__ import annotations
 
@@ -18,8 +14,6 @@ from sqlalchemy.sql.functions import FunctionElement
 
 from bot.frozen import frozen
 
-_MAX_BUTTON_VERSIONS: Final = 20
-"""The number of later edits after which a button expires, even if none of them changed its meaning."""
 _as_json: Final = json.JSONEncoder(sort_keys=True, check_circular=False).encode
 
 
@@ -32,33 +26,21 @@ def compute_digest(*texts: object) -> str:
 class TextVersions:
     """The hashes ("digests") of a poll's wordings, which tell whether a ballot or a button is outdated."""
 
-    ballot_digests: tuple[str, ...] = ()
+    digests: tuple[str, ...] = ()
     """The wordings on which ballots count, newest first. Earlier ones remain after an edit that keeps the votes."""
-    button_digests: tuple[str, ...] = ()
-    """The digests on the buttons, forms and emails that are still valid, newest first."""
-
-    @property
-    def ballot_digest(self) -> str:
-        """The digest for a vote that is cast now."""
-        return self.ballot_digests[0]
 
     def is_digest_counted(self, digest: str | None) -> bool:
         """Return whether a ballot with this digest counts."""
-        return digest in self.ballot_digests
+        return digest in self.digests
 
-    def after_edit(self, ballot_digest: str, button_digest: str, *, keeps_votes: bool) -> TextVersions:
-        """Return the digests after an edit, given those of the new texts.
+    def after_edit(self, digest: str, *, keeps_votes: bool) -> TextVersions:
+        """Return the digests after an edit, given that of the new texts.
 
-        Each ballot digest covers the one before it, so a ballot that has stopped counting never counts again.
+        Each digest covers the one before it, so an outdated ballot or button stays so even if its text is restored.
         """
-        if self.ballot_digests:
-            ballot_digest = compute_digest(ballot_digest, self.ballot_digest)
-        if not keeps_votes:
-            return TextVersions((ballot_digest,), (button_digest,))
-        return TextVersions(
-            tuple(dict.fromkeys((ballot_digest, *self.ballot_digests))),
-            tuple(dict.fromkeys((button_digest, *self.button_digests[:_MAX_BUTTON_VERSIONS]))),
-        )
+        if self.digests:
+            digest = compute_digest(digest, self.digests[0])
+        return TextVersions((digest, *self.digests) if keeps_votes else (digest,))
 
 
 class _Position(FunctionElement[int]):

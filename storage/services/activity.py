@@ -23,7 +23,7 @@ from storage.groups.tables import (
     current_membership_condition,
 )
 from storage.members import memberships
-from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
+from storage.polls.polls import Poll
 from storage.polls.voter_rolls import RollEntry
 
 
@@ -100,9 +100,9 @@ _OWN_GROUPS = (
         col(Membership.is_pending_approval),
         DEACTIVATED_MEMBERSHIP_CONDITION,
         col(Membership.has_lost_platform_role),
-        _count_open(Poll, IS_TOP_LEVEL_CONDITION),
+        _count_open(Poll),
         _count_open(ActionItem),
-        _count_open(Poll, IS_TOP_LEVEL_CONDITION, col(Poll.opens_at) <= Membership.joined_at, ~_IS_ON_ROLL),
+        _count_open(Poll, col(Poll.opens_at) <= Membership.joined_at, ~_IS_ON_ROLL),
         _FACILITATOR,
         col(Group.slug),
     )
@@ -122,9 +122,7 @@ def list_group_activity(session: Session, person_id: PersonId, now: datetime) ->
     return [GroupActivity(*row) for row in rows]
 
 
-_OPEN_ITEM_COUNTS = select(_count_open(Poll, IS_TOP_LEVEL_CONDITION), _count_open(ActionItem)).where(
-    Group.id == sa.bindparam("group_id")
-)
+_OPEN_ITEM_COUNTS = select(_count_open(Poll), _count_open(ActionItem)).where(Group.id == sa.bindparam("group_id"))
 
 
 @cache

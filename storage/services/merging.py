@@ -27,7 +27,7 @@ from storage.db.session import Session
 from storage.digests.subscriptions import DigestSubscription
 from storage.groups.tables import IS_EMAIL_ONLY_CONDITION, Account, Group, Membership, Person
 from storage.members import people
-from storage.polls.polls import IS_TOP_LEVEL_CONDITION, Poll
+from storage.polls.polls import Poll
 from storage.polls.voter_rolls import RollEntry
 from storage.services.retention import RetentionCountdown
 from storage.services.sent_emails import InvitationQuota
@@ -85,10 +85,7 @@ def list_duplicate_memberships(session: Session, first_id: PersonId, second_id: 
 
 
 def list_polls_with_both_on_roll(session: Session, first_id: PersonId, second_id: PersonId) -> list[tuple[str, str]]:
-    """List the short id and group name of each unfinished poll that has both people on its roll.
-
-    The items of a multipart poll are not listed separately.
-    """
+    """List the short id and group name of each unfinished poll that has both people on its roll."""
 
     def is_on_roll(person_id: PersonId) -> sa.Exists:
         is_own = (col(Membership.id) == RollEntry.membership_id, col(Membership.person_id) == person_id)
@@ -96,7 +93,6 @@ def list_polls_with_both_on_roll(session: Session, first_id: PersonId, second_id
 
     is_unfinished = (
         col(Poll.ended_at).is_(None),
-        IS_TOP_LEVEL_CONDITION,
         col(Group.status) != GroupStatus.CLOSED,
     )
     query = select(make_short_id_expression(Poll, "P"), Group.name).join(Group, col(Group.id) == Poll.group_id)

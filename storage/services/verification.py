@@ -332,13 +332,13 @@ def _reports_tie(body: Mapping[str, Any]) -> bool:
 
 
 def _format_poll_id(poll: Mapping[str, Any]) -> str:
-    return _quote_value(format_short_id("P", poll["number"], poll["item_number"]))
+    return _quote_value(format_short_id("P", poll["number"]))
 
 
 # The tables
 
 _CLOSED_POLLS: Final = _select_raw(
-    _POLL_TABLE.c["id", "parent_id", "result"],
+    _POLL_TABLE.c["id", "result"],
     _POLL_TABLE.c.group_id == _GROUP_ID,
     _POLL_TABLE.c.state == PollStatus.CLOSED,
 ).order_by(_POLL_TABLE.c.id)
@@ -392,7 +392,7 @@ class _Comparison:
     def compare_counts(self) -> None:
         """Compare each result with the votes, which may have been changed only for the count."""
         for poll in list(_read_rows(self._connection, _CLOSED_POLLS, group_id=self._group_id)):
-            if self._differing_poll_ids.intersection((poll["id"], poll["parent_id"])):
+            if poll["id"] in self._differing_poll_ids:
                 continue
             if not _has_counted_stored_votes(self._connection, poll["id"], poll["result"]) and (
                 row := self._count_difference(AUDITED_TABLES[_POLL_TABLE.name], (poll["id"],), {})

@@ -175,7 +175,6 @@ POLL_VARIANTS = (
     'options:"A | B" method:score',
     'options:"A | B | C | D | E | F" method:score',
     'options:"A | B | C" method:ranked',
-    'items:"Green tea | Black tea"',
 )
 SETUP_COMMANDS = (
     "group create Tea zone:Nairobi",

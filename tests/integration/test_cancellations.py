@@ -328,15 +328,6 @@ async def test_undo_is_reported_only_to_members_already_notified(world: World) -
     assert "cancelled" not in (await cleo.send("/inbox")).text
 
 
-async def test_cancelled_poll_item_is_reported_as_an_item(world: World) -> None:
-    ana, ben, *_ = await create_group(world)
-    await run_lines(world, 'ana: /poll "Adopt?" items:"Names | Votes"', "ben: /vote P-1 yes")
-    await ana.send(f'/poll cancel P-1.2 "{REASON}"')
-    assert "Votes\nPoll item cancelled" in (await ben.send("/inbox")).text
-    await ana.click("Undo")
-    assert "cancelled" not in (await ben.send("/inbox")).text
-
-
 async def test_objection_restored_near_the_deadline_extends_the_poll(world: World) -> None:
     _, ben, *_ = await create_group(world)
     await run_lines(world, *OBJECTION)

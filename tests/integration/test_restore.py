@@ -84,26 +84,25 @@ async def test_restore_reverts_offices_and_memberships(world: World, steering_gr
     await ben.send("/member recall @ana")
 
 
-async def test_restore_keeps_named_votes_and_items_but_restarts_a_secret_ballot(world: World) -> None:
+async def test_restore_keeps_named_votes_but_restarts_a_secret_ballot(world: World) -> None:
     ana, ben, chi, *others = await create_group(
         world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "chi": GOVERNMENT, "dan": GOVERNMENT, "eve": CIVIL}
     )
     await ana.send('/poll "Green tea?" closes:"in 1 day"')
-    await ana.send('/poll "Adopt?" items:"Budget | Venue" closes:"in 1 day"')
+    await ana.send('/poll "Adopt?" closes:"in 1 day"')
     await ana.send('/poll "Who leads?" Ada, Bob votes:secret binding:yes closes:"in 1 day"')
     for actor in (ana, chi, *others):
         for vote in ("P-1 yes", "P-2 yes", "P-3 Ada"):
             await actor.send(f"/vote {vote}")
     await ben.send("/vote P-1 no")
-    await ben.send("/vote P-2.1 no")
+    await ben.send("/vote P-2 no")
     await restore_from_backup(world, create_backup(world))
     inbox = (await ben.send("/inbox")).text
     assert (inbox.count("Please check your vote."), inbox.lower().count("please vote again.")) == (2, 1)
     await world.advance(days=2)
-    await ben.send("/vote P-2.2 no")
     await ben.send("/vote P-3 Bob")
     await world.advance(days=2)
-    for short_id in ("P-1", "P-2.1", "P-2.2"):
+    for short_id in ("P-1", "P-2"):
         assert "Yes: 4. No: 1." in (await ana.send(f"/poll show {short_id}")).text
     assert "1 of 5 members voted" in (await ana.send("/poll show P-3")).text
     await assert_verified(world)
@@ -113,7 +112,7 @@ async def test_comment_period_letter_and_nominations_resume_and_members_are_told
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await ana.send("/group settings public:yes address:tea")
     await world.advance(days=7)
-    await ana.send('/call "Draft" asks:comments items:"Scope | Fees" closes:"in 7 days"')
+    await ana.send('/call "Draft" asks:comments closes:"in 7 days"')
     await ana.send('/call "Annex" asks:comments closes:"in 7 days"')
     await open_nominations(ana, role="facilitator")
     backup = create_backup(world)
@@ -128,7 +127,7 @@ async def test_comment_period_letter_and_nominations_resume_and_members_are_told
         assert any(post.startswith(short_id) and loss in post for post in result.posts), "the card"
         assert (await fetch_page_as(ben, f"/tea/{short_id}")).count("A server failure erased") == 1, short_id
     await world.advance(days=2)
-    for line in ('/comment P-1.2 "Too high"', '/comment P-2 "Too long"', '/election nominate P-3 "I am Ben."'):
+    for line in ('/comment P-1 "Too high"', '/comment P-2 "Too long"', '/election nominate P-3 "I am Ben."'):
         await ben.send(line)
     await world.advance(days=3, hours=1)
     await ana.send("/vote P-101 yes")

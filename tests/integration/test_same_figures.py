@@ -10,7 +10,6 @@ import pytest
 from bot.rendering.phrases import round_percent
 from tests.support.harness import World
 from tests.support.scenarios.consensus_group import IETF, create_determined_decision
-from tests.support.scenarios.elections import import_electorate
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import send_batch
 from tests.support.web.api_client import create_api_client
@@ -51,16 +50,6 @@ async def test_share_of_votes_and_turnout_are_the_same_everywhere(site: Site) ->
     exported = (await fetch_response_as(ana, "/~1/reports.csv")).text.lower()
     assert "2027-03,government,7,7,100" in exported
     assert "2027-03,civil society,1,2,50" in exported
-
-
-async def test_average_score_is_rounded_once(world: World) -> None:
-    voters = await import_electorate(world, *(f"m{number}" for number in range(12)))
-    await voters[0].send('/poll "Priorities?" items:"Access | Safety" method:score')
-    # 41 / 13 is 3.154. Cutting it to 3.15 first would give 3.1.
-    await send_batch(world, ((voter, f"/vote P-1.1 {4 if index < 2 else 3}") for index, voter in enumerate(voters)))
-    await world.advance(days=8)
-    assert "Access 3.2" in unwrap_lines((await voters[0].send("/poll P-1")).text)
-    assert "Average score: 3.2" in unwrap_lines((await voters[0].send("/poll P-1.1")).text)
 
 
 @pytest.mark.parametrize(

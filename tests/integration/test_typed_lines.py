@@ -386,11 +386,9 @@ async def test_a_ballot_shows_the_typed_words_that_it_usually_has_no_field_for(w
     ana, *_ = await create_group(world, members=MEMBERS)
     await ana.send('/poll "Where?" Rome, Lima method:ranked')
     await ana.send('/poll "Who?" Al, Bo, Cy, Di, Ed, Flo method:ranked')
-    await ana.send('/call "Adopt the report" items:"Scope | Fees"')
     ballot = await ana.open_form("/vote P-1 Rome is too far")
     assert {field.name: field.value for field in ballot.fields}["reason"] == "is too far"
     assert "You wrote: “is too busy”" in format_response(await ana.open_form("/vote P-2 Al is too busy"))
-    assert "You wrote: “yes except 2”" in format_response(await ana.open_form("/vote P-3 yes except 2"))
 
 
 async def test_a_quoted_objection_is_posted_whatever_it_says(world: World) -> None:

@@ -137,14 +137,6 @@ async def test_rejected_motion_is_a_decision_that_takes_minority_views(world: Wo
     assert "Tea is good" in (await ana.send("/decision show D-1")).text
 
 
-async def test_item_numbers_have_their_noun(world: World) -> None:
-    people = await create_group(world)
-    await people[0].send('/poll open "Report?" items:"First | Second"')
-    for person in people:
-        await person.send('/vote P-1 "yes 1, no 2"')
-    assert "Passed: item 1. Rejected: item 2." in (await world.advance(days=7)).get_poll_outcome()
-
-
 async def test_member_who_left_is_told_so(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await activate_group(world)

@@ -33,12 +33,12 @@ async def test_voter_comes_with_the_poll_and_is_read_again_after_a_write(world: 
 
     def check(session: UnitOfWork) -> None:
         with record_statements() as statements:
-            poll = voters.find_poll_by_number(session, 1, 1, "", PROPOSER)
+            poll = voters.find_poll_by_number(session, 1, 1, PROPOSER)
             assert poll is not None
             assert has_voted(voters.find_for_person(session, poll, PROPOSER))
         assert len(statements) == 1
         assert not has_voted(voters.find_for_person(session, poll, PersonId(PROPOSER + 1)))
-        poll.text_versions = TextVersions(("new",), ("new",))
+        poll.text_versions = TextVersions(("new",))
         assert not has_voted(voters.find_for_person(session, poll, PROPOSER))
 
     await world.app.store.write(check)
@@ -58,18 +58,15 @@ async def test_cached_view_is_rendered_again_after_a_change(world: World) -> Non
     assert render(poll) == ["Reject?"]
 
 
-@pytest.mark.parametrize("parts", ["", 'items:"Names | Votes"'])
 @pytest.mark.parametrize("line", ['/poll extend P-1 "in 9 days" "It came late"', "/poll cancel P-1"])
-async def test_undo_restores_every_column(world: World, line: str, parts: str) -> None:
+async def test_undo_restores_every_column(world: World, line: str) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send(f'/poll "Adopt?" "in 5 days" {parts}')
+    await ana.send('/poll "Adopt?" "in 5 days"')
     await ben.send("/vote P-1 yes")
 
-    def dump(session: UnitOfWork) -> list[dict[str, object]]:
+    def dump(session: UnitOfWork) -> dict[str, object]:
         poll = get_poll(session)
-        return [
-            each.model_dump() | each.posting.model_dump() for each in (poll, *polls.list_poll_items(session, poll.id))
-        ]
+        return poll.model_dump() | poll.posting.model_dump()
 
     before = await world.read_db(dump)
     await ana.send(line)

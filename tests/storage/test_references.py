@@ -24,9 +24,6 @@ WITHOUT_FOREIGN_KEY = {
     # Counters and positions.
     "candidate.option_number",
     "candidate.term_number",
-    "decision.item_number",
-    "poll.item_number",
-    "poll.last_checked_membership_id",
     "poll.version_number",
     "short_id_counter.last_number",
 }

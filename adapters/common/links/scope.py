@@ -39,15 +39,11 @@ def make_link_scope_hashes(buttons: Iterable[Button], signatures: Mapping[str, C
 
 
 def _hash_entities(signature: CommandSignature, arguments: Mapping[str, str]) -> set[str]:
-    """Return a short hash for each entity in the arguments. An item counts as its multipart poll."""
+    """Return a short hash for each entity in the arguments."""
     entity_params = (
         param.name for param in signature.params if isinstance(param.type, EntityParam) and param.name != GROUP_PARAM
     )
-    keys = (
-        arguments[name].removeprefix(ENTITY_KEY_PREFIX).partition(".")[0]
-        for name in entity_params
-        if arguments.get(name)
-    )
+    keys = (arguments[name].removeprefix(ENTITY_KEY_PREFIX) for name in entity_params if arguments.get(name))
     return {_hash_target(arguments, key) for key in keys}
 
 

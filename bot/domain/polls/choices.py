@@ -25,8 +25,6 @@ from bot.frozen import frozen
 
 ALL_LOWEST_RATINGS_CHOICE: Final = "none"
 """The stored choice that gives every option the lowest rating."""
-VOTED_ITEM_BY_ITEM_CHOICE: Final = "items"
-"""The choice that is stored on a multipart poll for someone who voted item by item."""
 RATING_SCALES: Final[Mapping[VotingMethod, tuple[str, ...]]] = {
     VotingMethod.HUM: ("none", "soft", "loud"),
     VotingMethod.SCORE: ("0", "1", "2", "3", "4", "5"),

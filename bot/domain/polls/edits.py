@@ -14,8 +14,6 @@ class PollEdit:
     """The previous value of each changed text: `question`, `options`, `text` or `link`."""
     corrected_words: tuple[tuple[str, str], ...] = ()
     """For a spelling correction, the old and the new form of each word."""
-    item_number: str = ""
-    """The number of the edited item, or "" if the poll itself was edited."""
     added_options: tuple[str, ...] = ()
     """The options that were added while the votes were kept."""
     removed_options: tuple[str, ...] = ()

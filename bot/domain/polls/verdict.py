@@ -32,7 +32,7 @@ class ResultReason(StrEnum):
     BLOCKED = "blocked"
     """`blocking_count` voters chose a blocking step of the scale."""
     GROUPS_AGAINST = "groups_against"
-    """The stakeholder groups in `failing_group_names` missed the threshold, out of `group_or_item_count`."""
+    """The stakeholder groups in `failing_group_names` missed the threshold, out of `tested_group_count`."""
     BELOW_THRESHOLD = "below_threshold"
     """`in_favor_count` voted in favour, but `required_count` votes in favour are needed."""
     REJECTED = "rejected"
@@ -57,10 +57,6 @@ class ResultReason(StrEnum):
     """Debian method: the default option won. `comparisons_with_default` compares each option with it."""
     MEETING_TIME_SUGGESTED = "meeting_time_suggested"
     """`option_totals` holds the suggested or chosen slot and how many can attend. It is empty if nobody can."""
-    ITEMS_COUNTED_SEPARATELY = "items_counted_separately"
-    """`in_favor_count` of `group_or_item_count` items passed. Each item has its own verdict."""
-    ITEMS_SCORED = "items_scored"
-    """`option_totals` lists the titles of the top items with their average scores, in hundredths."""
     NONE_APPROVED = "none_approved"
     """No candidate of an uncontested election has enough approvals."""
     NEEDS_DETERMINATION = "needs_determination"
@@ -109,8 +105,8 @@ class Verdict:
     """The stakeholder groups that missed a quorum or threshold, if they may be named."""
     failing_group_count: int = 0
     """The number of stakeholder groups that missed a quorum or threshold."""
-    group_or_item_count: int = 0
-    """The number of stakeholder groups that had to meet the threshold, or the number of items."""
+    tested_group_count: int = 0
+    """The number of stakeholder groups that had to meet the threshold."""
     is_group_threshold_majority: bool = True
     """Whether the group threshold is a simple majority."""
     option_totals: tuple[tuple[str, int | None], ...] = ()

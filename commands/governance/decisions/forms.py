@@ -4,108 +4,32 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any, Final
+from typing import Any
 
 from bot.contracts.interactions import FieldType, Form, FormField, Suggestion
 from bot.errors import CommandError
-from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.i18n import Text
-from bot.i18n.catalog import translate_text
-from bot.parse.tokenizer import parse_short_id_with_item
-from bot.rendering.phrases import join_with_overflow_count
+from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.common.forms import pass_entity
 from commands.governance.decisions.domain.outcomes import APPEAL_RULING_LABELS, find_designation_by_name
 from commands.governance.decisions.selectors.designations import (
     get_allowed_outcomes,
-    list_consensus_designations,
-    list_pending_items,
 )
-from commands.polls.domain import item_lists
 from commands.polls.selectors import determination
-from commands.polls.views.determinations import format_consensus_level
 from storage.decisions.decisions import Decision
-from storage.objections import objections
 from storage.polls.polls import Poll
-
-MAX_ITEM_RANGES_IN_FORM_HINT: Final = 15
-"""Maximum number of item numbers or ranges in a form field's hint, which is limited to 100 characters."""
-REMAINING_ITEMS_KEYWORD: Final = Text("others")
-"""The keyword for all items that are not named explicitly."""
 
 
 @pass_entity("poll")
 def customize_determination_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Adapt the form for determining an outcome to the poll's items, votes and designations."""
-    if poll.item_count:
-        return _make_multipart_determination_form(ctx, poll, form)
+    """Adapt the form for determining an outcome to the poll's votes and designations."""
     if not determination.collect_evidence(ctx.tx, poll).voted_count:
         hint = Text(
             "No votes were cast in this poll. Explain how members expressed their support, for example in a meeting."
         )
         form = form.update_field("rationale", hint=hint)
     return _adapt_meaning_field(ctx, poll, form)
-
-
-def _make_multipart_determination_form(ctx: Context, parent: Poll, form: Form) -> Form:
-    """Give the determination form a field per designation: up to four in a chat, and all on the web."""
-    pending = list_pending_items(ctx.tx, parent)
-    designations = _list_designations_for_items(ctx, parent, pending)
-    on_page = ctx.tx.capabilities.get(ctx.account).renders_web_pages
-    entered = _split_by_designation(
-        next((field.value for field in form.fields if field.name == "designation"), ""), designations
-    )
-    error = next((field.error for field in form.fields if field.name == "designation"), None)
-    blocked = objections.summarize_objections(ctx.tx, parent.id).blocked_item_numbers
-    numbers = [item.item_number for item in pending]
-    named = item_lists.format_item_ranges([number for number in numbers if number in blocked], numbers)
-    hints: list[Text | None] = [
-        Text("By default, this outcome applies to every item that you do not list in another field."),
-        Text("Enter item numbers, such as 2, 5, 12 to 15."),
-    ]
-    if named:
-        hints.append(
-            Text(
-                "Items with objections: {items}.",
-                items=join_with_overflow_count(named, MAX_ITEM_RANGES_IN_FORM_HINT),
-            )
-        )
-    hints += [None] * len(designations)
-    fields = [
-        FormField(
-            f"designation {outcome}=",
-            format_consensus_level(outcome),
-            FieldType.TEXT,
-            value=entered.get(
-                outcome,
-                "" if entered or index else translate_text(REMAINING_ITEMS_KEYWORD.source, ctx.locale.language),
-            ),
-            hint=hints[index],
-            error=error if not index else None,
-            max_length=500,
-        )
-        for index, outcome in enumerate(designations if on_page else designations[: MAX_FORM_FIELDS - 1])
-    ]
-    rationale_fields = tuple(field for field in form.fields if field.name == "rationale")
-    title = Text("Determine {n} outcomes", n=len(pending))
-    return replace(
-        form,
-        title=title,
-        fields=(*fields, *rationale_fields),
-        submit_label=Text("Determine outcomes"),
-        field_errors=(),
-    )
-
-
-def _list_designations_for_items(ctx: Context, parent: Poll, items: Sequence[Poll]) -> Sequence[str]:
-    """List the designations that some item allows. If there are none, list all, so that the refusal can say why."""
-    designations = list_consensus_designations(ctx.tx, parent)
-    allowed: set[str] = set()
-    for item in items:
-        allowed.update(get_allowed_outcomes(ctx.tx, item))
-        if allowed.issuperset(designations):  # A poll can have hundreds of items.
-            break
-    return [designation for designation in designations if designation in allowed] or designations
 
 
 def _split_by_designation(raw: str, designations: Sequence[str]) -> Mapping[str, str]:
@@ -155,7 +79,7 @@ def customize_supersede_form(ctx: Context, arguments: Mapping[str, Any], form: F
     earlier: Decision | None = arguments.get("decision")
 
     def is_later(choice: Suggestion) -> bool:
-        return earlier is None or parse_short_id_with_item(choice.value, "d")[0] > earlier.number
+        return earlier is None or parse_short_id_number(choice.value, "d") > earlier.number
 
     def only_later(field: FormField) -> FormField:
         later = tuple(filter(is_later, field.choices))

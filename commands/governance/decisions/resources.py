@@ -44,12 +44,9 @@ def list_decisions(
     ctx: Context, command: commands.ListDecisions, filters: DecisionFilters
 ) -> CursorPage[DecisionListItem]:
     """List decisions, newest first."""
-    rows = entities.search_decisions(ctx, filters.state, filters.search, PAGE_SIZE + 1, after_poll_id=filters.cursor)
-    return CursorPage[DecisionListItem](
-        items=_make_list_items(ctx, rows[:PAGE_SIZE]),
-        # The items of a multipart decision share its number, so the number is no cursor.
-        next_cursor=str(rows[PAGE_SIZE - 1].poll.id) if rows[PAGE_SIZE:] else None,
-    )
+    rows = entities.search_decisions(ctx, filters.state, filters.search, PAGE_SIZE + 1, before_number=filters.cursor)
+    items = _make_list_items(ctx, rows)
+    return CursorPage[DecisionListItem].from_items(items, lambda decision: decision.id.removeprefix("D-"))
 
 
 def list_recent_decisions(ctx: Context, command: commands.ListDecisions) -> CursorPage[DecisionListItem]:
@@ -99,14 +96,6 @@ def get_decision_of_poll(ctx: Context, command: ShowPoll) -> schemas.Decision:
     if (decision := decisions.find_for_poll(ctx.tx, command.poll.id)) is None:
         raise not_found_error(Text("That decision was not found in this group."))
     return _make_decision(ctx, decision, command.poll)
-
-
-def list_disputed_items(ctx: Context, command: ShowPoll) -> schemas.DisputedItems:
-    """List the challenges, appeals and minority views on the items of a multipart poll."""
-    rows = closed.list_poll_items_with_decisions(ctx.tx, command.poll.id) if command.poll.item_count else []
-    decided = [row.decision for row in rows if row.decision]
-    disputes = _list_disputes(ctx, decided) if decided else []
-    return schemas.DisputedItems(items=[item for item in disputes if item.appeals or item.minority_views])
 
 
 def _list_disputes(ctx: Context, rows: Sequence[Decision]) -> list[schemas.Disputes]:
@@ -162,7 +151,6 @@ RESOURCES = (
     Query("decisions/pending", commands.ListDecisions, list_pending_decisions),
     Query(_DECISION, commands.ShowDecision, get_decision),
     Query("polls/{poll}/decision", ShowPoll, get_decision_of_poll),
-    Query("polls/{poll}/disputed-items", ShowPoll, list_disputed_items),
     Mutation("polls/{poll}/decision", commands.DetermineOutcome, returns="polls/{poll}/decision", creates=True),
     Mutation(f"{_DECISION}/challenge", commands.ChallengeOutcome, returns=_DECISION),
     Mutation(f"{_DECISION}/appeal", commands.AppealOutcome, returns=_DECISION),

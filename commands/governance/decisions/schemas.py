@@ -13,7 +13,6 @@ from bot.domain.schemas import (
     Listable,
     PersonRef,
     Schema,
-    SinglePage,
 )
 from commands.polls.schemas import Outcome
 from storage.decisions.appeals import AppealStatus
@@ -107,10 +106,6 @@ class Disputes(Schema):
     appeals: list[Appeal]
     """Oldest first."""
     minority_views: list[MinorityView]
-
-
-class DisputedItems(SinglePage[Disputes]):
-    """The decisions on the items of a multipart poll that have a challenge or a minority view."""
 
 
 class Decision(DecisionListItem):

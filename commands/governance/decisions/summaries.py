@@ -8,7 +8,7 @@ from datetime import datetime
 from bot.contracts.calendar_event import CalendarEvent
 from bot.framework.summaries import DecisionSummary, MinutesLine, SummaryContext, SummaryItem
 from bot.i18n import ShortDateTime, Text
-from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
+from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.governance.decisions.selectors import entities
 from commands.governance.decisions.views import cards
@@ -41,7 +41,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
 
 def make_outcome_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
     """Return the line in the minutes for a determined outcome, or None if there is no such decision."""
-    decision = decisions.find_by_number(tx, group_id, *parse_short_id_with_item(short_id, "d"))
+    decision = decisions.find_by_number(tx, group_id, parse_short_id_number(short_id, "d"))
     return None if decision is None else minutes.make_outcome_minutes_line(tx, decision.poll)
 
 
@@ -95,7 +95,7 @@ def find_decision_summary(ctx: Context, short_id: str) -> DecisionSummary | None
     """Return a decision's public outcome, for use by integrations.
 
     Returns:
-        None if there is no such decision, as is the case while some of its items have no outcome.
+        None if there is no such decision.
     """
     tx = ctx.tx
     decision = decisions.find_by_number(tx, ctx.group.id, parse_short_id_number(short_id, "d"))

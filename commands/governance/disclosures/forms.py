@@ -15,7 +15,6 @@ from bot.rendering.disclosure_labels import CHOICE_LABELS, QUESTION_LABELS
 from commands.common.context import Context
 from commands.governance.disclosures import domain, permissions, selectors, views
 from commands.governance.disclosures.domain import Answer
-from commands.governance.disclosures.views import MUST_RECUSE_TEXT
 from storage.charters import policies
 from storage.polls.polls import Poll
 
@@ -100,7 +99,7 @@ def _iter_fields(
         and poll
         and selectors.has_vote(ctx, poll)
     ):
-        yield replace(field, value="recuse", hint=MUST_RECUSE_TEXT) if poll.is_scored else field
+        yield field
 
 
 def _customize_answer_field(field: FormField, question: DisclosureQuestion, answer: Answer) -> FormField:

@@ -8,7 +8,6 @@ from functools import partial
 from typing import Final
 
 from bot.blocks import Block, Button, ButtonRow, to_blocks
-from bot.contracts.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
 from bot.contracts.interactions import Reply
 from bot.domain.disclosures import DisclosureChoice, DisclosureQuestion
 from bot.errors import FormRequired, invalid_argument_error
@@ -22,7 +21,6 @@ from commands.governance.disclosures import domain, forms, notifications, permis
 from commands.governance.disclosures.commands import Disclose, make_disclose_button
 from commands.governance.disclosures.domain import ANSWER_CHOICES
 from commands.governance.disclosures.permissions import POLL_QUESTIONS
-from commands.governance.disclosures.views import MUST_RECUSE_TEXT
 from commands.polls.commands.managing import RecuseFromPoll
 from commands.polls.permissions import list_recusal_buttons
 from storage import disclosures
@@ -35,7 +33,7 @@ _MAX_SUGGESTED_POLLS = 5
 router = CommandRouter()
 _MAX_REASON_LENGTH = 500
 """The length to which a statement is shortened for the list of recusals."""
-_POLL_ID_PATTERN = rf"(?i)P-[0-9]{{1,9}}(?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?"
+_POLL_ID_PATTERN = r"(?i)P-[0-9]{1,9}"
 _GENERAL_QUESTIONS: Final = (
     DisclosureQuestion.INTEREST,
     DisclosureQuestion.CAPACITY,
@@ -117,8 +115,6 @@ def _require_choice_to_vote(ctx: Context, command: Disclose, poll: Poll) -> None
     if command.recuse is None:
         reference = poll.key if uses_entity_keys(ctx.request) else poll.short_id
         raise FormRequired(Disclose.path, {"answer": command.answer, "poll": reference})
-    if poll.is_scored:
-        raise invalid_argument_error("recuse", MUST_RECUSE_TEXT)
 
 
 def _declare_and_recuse(ctx: Context, text: str, poll: Poll) -> Reply:

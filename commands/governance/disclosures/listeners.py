@@ -15,7 +15,6 @@ from storage import disclosures
 from storage.account import delivery_log
 from storage.charters import policies
 from storage.disclosures import Disclosure
-from storage.polls import polls
 from storage.polls.polls import Poll
 
 
@@ -59,10 +58,10 @@ def withdraw_assurances(ctx: Context, poll: Poll) -> list[Block]:
     """
     blocks: list[Block] = []
     for question in PROPOSER_QUESTIONS:
-        for row in disclosures.list_for_question(ctx.tx, question, poll.group_id, None, poll.parent_id or poll.id):
+        for row in disclosures.list_for_question(ctx.tx, question, poll.group_id, None, poll.id):
             if row.is_answered and row.choice in (None, DisclosureChoice.NONE):
                 blocks += _ask_again(ctx, poll, row)
-    for poll_id in {poll.id, poll.parent_id or poll.id}:
+    for poll_id in {poll.id, poll.id}:
         for row in disclosures.list_for_question(ctx.tx, DisclosureQuestion.JURISDICTION, poll.group_id, None, poll_id):
             if row.choice == DisclosureChoice.COMPATIBLE:
                 ctx.tx.delete(row)
@@ -82,6 +81,6 @@ def _ask_again(ctx: Context, poll: Poll, row: Disclosure) -> list[Block]:
     )
     blocks: list[Block] = [Paragraph(text)]
     if row.author_number == ctx.membership.participant_number:
-        key = polls.get_parent_poll(ctx.tx, poll).key
+        key = poll.key
         blocks.append(ButtonRow((make_disclose_button(row.question, poll.group_id, key),)))
     return blocks

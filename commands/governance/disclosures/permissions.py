@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.domain.disclosures import PROPOSER_QUESTIONS, DisclosureQuestion
 from bot.domain.members import Role
-from bot.errors import CommandError, invalid_argument_error, permission_denied_error
+from bot.errors import CommandError, permission_denied_error
 from bot.i18n import Code, Text, join_and
 from commands.common.context import Context
 from storage import disclosures
@@ -76,12 +76,6 @@ def can_answer(
 def _require_applies_to_poll(question: DisclosureQuestion, poll: Poll) -> None:
     if poll.state == PollStatus.CANCELLED:
         raise CommandError(Text("{poll} has been cancelled.", poll=Code(poll.short_id)))
-    if question in WHOLE_POLL_QUESTIONS and poll.parent_id is not None:
-        text = Text(
-            "This answer applies to all items. Enter it for {poll}.",
-            poll=Code(poll.short_id.partition(".")[0]),
-        )
-        raise invalid_argument_error("poll", text)
     if question in WHOLE_POLL_QUESTIONS and poll.ended_at is not None:
         raise CommandError(Text("This poll has closed, so the response can no longer be changed."))
     if question is DisclosureQuestion.CAPACITY and (poll.visibility == VoteVisibility.SECRET or poll.is_open_call):

@@ -40,7 +40,6 @@ AUDIENCE_NOTICES: Final = {
     DisclosureQuestion.PROPOSAL: _EVERYONE_NOTICE,
 }
 """Who can read each answer. Each is also the hint of a form field, so it has at most 100 characters."""
-MUST_RECUSE_TEXT = Text("You cannot score a proposal in which you have a conflict of interest.")
 
 MAX_PENDING_QUESTIONS: Final = 10
 

@@ -125,9 +125,8 @@ class DeletedComment:
 
 
 class ItemChange(NamedTuple):
-    """The changed passages of one item, as old and new text, with the comments that caused them."""
+    """The changed passages of a text, as old and new text, with the comments that caused them."""
 
-    item_number: str
     passages: list[tuple[str, str]]
     comments: Sequence[Objection]
 

@@ -23,7 +23,6 @@ from storage.audit_kinds import PollAudit
 from storage.members import memberships, people
 from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
-from storage.polls import polls
 from storage.session import UnitOfWork
 
 MAX_OBJECTIONS_READ = 200
@@ -46,15 +45,10 @@ def list_unanswered_objection_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     person_id = ctx.person_id
     by_poll = groupby(
         objections.list_to_answer(tx, person_id, max(MAX_OBJECTIONS_READ, ctx.inbox_limit)),
-        lambda objection: objection.poll.key.partition(".")[0],
+        lambda objection: objection.poll_id,
     )
-    for key, poll_objections in islice(by_poll, ctx.inbox_limit):
-        first, *others = poll_objections
-        if others and first.poll.item_number:
-            parent = polls.get_by_key(tx, key)
-            yield cards.render_multipart_poll_response_request(parent, 1 + len(others))
-            continue
-        for objection in (first, *others):
+    for _, poll_objections in islice(by_poll, ctx.inbox_limit):
+        for objection in poll_objections:
             yield (
                 cards.render_emailed_comment_response_request(objection, can_escalate=_can_escalate(ctx, objection))
                 if objection.mailing_list_post

@@ -75,7 +75,7 @@ _REMOVED_CONTENT: Mapping[str, object] = {
 
 
 def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schemas.Discussion:
-    """List the objections and comments on a poll and its items, with their responses."""
+    """List the objections and comments on a poll, with their responses."""
     tx = ctx.tx
     poll = command.poll
     groups = StakeholderGroupIndex(ctx)
@@ -95,8 +95,7 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
     form = None
     takes_objections = poll.state == PollStatus.OPEN and not is_quick_poll(poll)
     if takes_objections and find_own_voter(ctx, poll) is not None and ctx.membership_or_none is not None:
-        label = Text("Object to an item") if poll.item_count else Text("Raise an objection")
-        buttons.append(button_for(label, partial(RaiseObjection, poll=poll), poll.group_id))
+        buttons.append(button_for(Text("Raise an objection"), partial(RaiseObjection, poll=poll), poll.group_id))
     if _can_comment_on_page(ctx, poll):
         buttons.append(public_comments.make_comment_button(poll))
         if not permissions.is_discussion_member(ctx, poll):
@@ -141,7 +140,7 @@ def _convert_timeline_entry(
 def _can_comment_on_page(ctx: Context, poll: Poll) -> bool:
     """Return whether a poll's page takes the caller's comment. A visitor has to confirm theirs by email."""
     can_identify = ctx.membership_or_none is not None or (ctx.web_links is not None and ctx.web_links.can_send_email)
-    return can_identify and poll.parent_id is None and passes_guard(permissions.require_open_for_comments, ctx, poll)
+    return can_identify and passes_guard(permissions.require_open_for_comments, ctx, poll)
 
 
 def _list_text_changes(ctx: Context, groups: StakeholderGroupIndex, poll: Poll) -> list[schemas.TextChange] | None:
@@ -151,7 +150,6 @@ def _list_text_changes(ctx: Context, groups: StakeholderGroupIndex, poll: Poll) 
         return None
     return [
         schemas.TextChange(
-            item_number=change.item_number or None,
             passages=[
                 (ctx.localize_optional(old) or "", ctx.localize_optional(new) or "") for old, new in change.passages
             ],
@@ -179,7 +177,7 @@ def get_disposition(ctx: Context, command: ShowCommentDisposition, filters: Filt
     poll = command.poll
     groups = StakeholderGroupIndex(ctx)
     permissions.require_public_comment_poll(ctx, poll)
-    rows = comments.list_ordered_by_poll_item(tx, poll.id, DISPOSITION_PAGE_SIZE + 1, after_number=filters.cursor)
+    rows = comments.list_oldest(tx, poll.id, DISPOSITION_PAGE_SIZE + 1, after_number=filters.cursor)
     counts = comments.count_comments(tx, poll.id)
     return schemas.Disposition(
         items=[_make_read_model(ctx, groups, row) for row in rows[:DISPOSITION_PAGE_SIZE]],
@@ -230,7 +228,6 @@ def _make_read_model(
         edited_at=row.edited_at,
         poll_id=row.poll.short_id,
         question=ctx.localize(verbatim_text(row.poll.question)),
-        item_number=row.poll.item_number or None,
         author_name=ctx.localize_optional(row.author.name),
         stakeholder_group=groups.find(row.stakeholder) if shows_stakeholder and not row.is_anonymous else None,
         is_guest=row.is_guest and not row.is_anonymous,

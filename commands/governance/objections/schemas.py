@@ -48,9 +48,7 @@ class Objection(Schema):
     edited_at: AwareDatetime | None
     poll_id: str
     question: str
-    """The question of the poll or item that it concerns."""
-    item_number: str | None
-    """The item of a multipart poll that it concerns."""
+    """The question of the poll that it concerns."""
     author_name: str | None
     stakeholder_group: StakeholderGroupRef | None
     """The stakeholder group of an objector at the time. In a discussion, only members see it."""
@@ -86,7 +84,7 @@ class ObjectionTable(CursorPage[Objection], Tabular):
 
     def to_rows(self) -> list[list[str]]:
         """List each one with its response, followed by its replies."""
-        header = "id kind item question author author_status organisation opinion date text state response changes_text"
+        header = "id kind question author author_status organisation opinion date text state response changes_text"
         rows = (_make_row(entry) for item in self.items for entry in (item, *item.replies))
         return [[*header.split(), "reply_to"], *rows]
 
@@ -101,7 +99,6 @@ def _make_row(entry: Objection) -> list[str]:
     cells = (
         entry.id,
         entry.kind,
-        entry.item_number,
         entry.question,
         entry.author_name,
         author_status,
@@ -118,9 +115,8 @@ def _make_row(entry: Objection) -> list[str]:
 
 
 class TextChange(Schema):
-    """How an item has changed since the public comment period."""
+    """How the text has changed since the public comment period."""
 
-    item_number: str | None
     passages: list[tuple[str, str]]
     """The previous and the new text of each changed passage. Either may be empty."""
     comments: list[Objection]
@@ -155,7 +151,7 @@ class Discussion(ObjectionTable):
 
 
 class Disposition(ObjectionTable):
-    """The comments of a public comment period with their responses, item by item, oldest first."""
+    """The comments of a public comment period with their responses, oldest first."""
 
     total: int
     answered: int

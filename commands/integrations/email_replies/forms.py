@@ -11,7 +11,7 @@ from bot.i18n import LazyText, Text, verbatim_text
 from bot.rendering.phrases import join_lines
 from commands.common.context import Context
 from commands.common.forms import pass_entity
-from commands.integrations.email_replies import selectors, views
+from commands.integrations.email_replies import views
 from commands.integrations.email_replies.commands import MAX_REPLY_LENGTH, ReplySubmissionChoice
 from commands.polls.views.email_votes import format_email_choice, list_email_vote_choices
 from storage.polls.polls import Poll
@@ -23,7 +23,7 @@ def customize_reply_form(ctx: Context, poll: Poll, arguments: Mapping[str, Any],
     choices = tuple(Suggestion(choice, format_email_choice(poll, choice)) for choice in list_email_vote_choices(poll))
     hint: LazyText = Text("You replied by email, but your vote has not been counted yet.")
     if ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
-        paragraphs = views.list_poll_paragraphs(poll, selectors.list_items(ctx, poll))
+        paragraphs = views.list_poll_paragraphs(poll)
         hint = join_lines(*(paragraph.text for paragraph in paragraphs), hint)
     fields = (
         FormField(

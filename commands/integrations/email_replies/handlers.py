@@ -18,7 +18,7 @@ from bot.ports.store import TrackedEmail
 from bot.rendering.disclosure_labels import format_ai_notices
 from commands.common.context import Context
 from commands.governance.objections.commands import RaiseObjection
-from commands.integrations.email_replies import forms, notifications, selectors, services, views
+from commands.integrations.email_replies import forms, notifications, services, views
 from commands.integrations.email_replies.commands import (
     InboundEmailCommand,
     ReceiveMailingListComment,
@@ -112,7 +112,7 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
         raise CommandError(Text("The question has changed"))
     is_invited = ctx.membership_or_none is not None and ctx.membership.added_by_participant_number is not None
     notices = format_ai_notices(disclosures.summarize_poll(ctx.tx, poll.id).ai_use)
-    text = views.render_poll_text(poll, selectors.list_items(ctx, poll), command.max_words, allow_links=not is_invited)
+    text = views.render_poll_text(poll, command.max_words, allow_links=not is_invited)
     return Reply.from_parts(notices, text, Footnote(summarize_ballot_privacy(poll, ctx.group)))
 
 

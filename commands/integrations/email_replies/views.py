@@ -59,8 +59,8 @@ class PollParagraph(NamedTuple):
     is_markdown: bool = False
 
 
-def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[PollParagraph]:
-    """List a poll's texts other than its question: background, link, options and items.
+def list_poll_paragraphs(poll: Poll) -> list[PollParagraph]:
+    """List a poll's texts other than its question: background, link and options.
 
     Time slots are left out, because they are formatted for each reader.
     """
@@ -74,19 +74,15 @@ def list_poll_paragraphs(poll: Poll, items: Sequence[Poll]) -> list[PollParagrap
         PollParagraph(poll.link),
         PollParagraph("\n".join(options)),
     ]
-    for item in items:
-        if item.state != PollStatus.CANCELLED:
-            title = PollParagraph(f"{item.item_number} {item.question}")
-            paragraphs += [title, PollParagraph(item.text, is_markdown=True), PollParagraph(item.link)]
     return [paragraph for paragraph in paragraphs if paragraph.text]
 
 
-def render_poll_text(poll: Poll, items: Sequence[Poll], max_words: int, *, allow_links: bool) -> tuple[Block, ...]:
+def render_poll_text(poll: Poll, max_words: int, *, allow_links: bool) -> tuple[Block, ...]:
     """Render a poll's text with its answers or, above `max_words`, an excerpt on which nobody can vote.
 
     Links are disabled unless `allow_links` is set, because the recipient may not know the sender.
     """
-    paragraphs = list_poll_paragraphs(poll, items)
+    paragraphs = list_poll_paragraphs(poll)
     is_complete = sum(len(_WORD.findall(paragraph.text)) for paragraph in paragraphs) <= max_words
     if not is_complete:
         paragraphs = [PollParagraph(make_text_excerpt(poll.text, min(max_words, _MAX_EXCERPT_WORDS)), is_markdown=True)]

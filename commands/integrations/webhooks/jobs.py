@@ -25,7 +25,7 @@ def enqueue_decision_events(ctx: Context, subject: str) -> None:
     group = people.get_group(tx, int(group_id))
     people.lock_group(tx, group.id)
     summary = notifications.find_public_decision_summary(ctx.registry, tx, group, short_id, ctx.now)
-    if summary is None:  # Other items of the multipart poll have no outcome yet.
+    if summary is None:
         return
     digest = notifications.hash_decision_state(summary, group)
     for webhook in webhooks.list_webhooks(tx, group.id):

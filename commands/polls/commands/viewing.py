@@ -16,7 +16,6 @@ class PollSectionChoice(StrEnum):
     VOTES = "votes"
     MINUTES = "minutes"
     OBJECTIONS = "objections"
-    ITEMS = "items"
     BALLOT_FILE = "file"
     CALENDAR = "calendar"
     VERSION = "version"
@@ -51,7 +50,6 @@ class ShowPoll(PollCommand):
                 (PollSectionChoice.VOTES, Text("votes: how each member voted")),
                 (PollSectionChoice.MINUTES, Text("minutes: a summary for the minutes")),
                 (PollSectionChoice.OBJECTIONS, Text("objections: all objections raised")),
-                (PollSectionChoice.ITEMS, Text("items: each item in the poll and its outcome")),
                 (PollSectionChoice.VERSION, Text("version: an earlier version of the text")),
                 (PollSectionChoice.BALLOT_FILE, Text("file: the ballot file, for a recount")),
                 (PollSectionChoice.CALENDAR, Text("calendar: the chosen time, as a calendar file")),

@@ -96,7 +96,7 @@ def can_pass_unless_objected(poll: Poll) -> bool:
 class ConsensusEvidence:
     """How people voted in a closed poll, for the person who determines its outcome.
 
-    `in_favor_count` and `against_count` are None for a multipart poll, and if the result does not give them.
+    `in_favor_count` and `against_count` are None if the result does not give them.
     """
 
     eligible_count: int

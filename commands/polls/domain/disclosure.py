@@ -111,7 +111,7 @@ def _withhold_failed_requirement(result: PollResult) -> PollResult:
         required_count=0,
         failing_group_names=(),
         failing_group_count=0,
-        group_or_item_count=0,
+        tested_group_count=0,
         is_group_threshold_majority=True,
         option_totals=(),
     )

@@ -19,7 +19,6 @@ RESULT_EMAIL_KEY_PREFIX: Final = "result "
 OPEN_POLL_JOB: Final = JobType[Poll]("poll opening", "poll")
 CLOSE_POLL_JOB: Final = JobType[Poll]("poll deadline", "poll")
 BREAK_TIE_JOB: Final = JobType[Poll]("poll break_tie", "poll")
-MARK_FINISHED_VOTERS_JOB: Final = JobType[Poll]("poll check_voters", "poll")
 PLAN_REMINDERS_JOB: Final = JobType[Poll]("poll plan_reminders", "poll")
 HOLD_NOTIFICATIONS_JOB: Final = JobType[str]("poll hold_notifications", None, format_subject=str)
 """Its subject is a binding poll's key, by which a group's export finds it, a space and a JSON array of person ids."""

@@ -48,8 +48,6 @@ class PollOutcome:
     """
     rationale: Quote | None = None
     """The words of the person who determined, set aside or cancelled it. They may lack a full stop."""
-    consensus_level_summary: LazyText | None = None
-    """The items at each level of consensus, if the levels differ: "Full consensus: 1 to 25. Consensus: 26"."""
     decision_short_id: str = ""
     """The short id of the resulting decision, such as D-1, or "" if there is none."""
     result: PollResult | None = None
@@ -60,8 +58,6 @@ class PollOutcome:
     """Whether the label makes sense without the question, as when it says who was elected to what."""
     is_non_binding: bool = False
     """Whether the votes gave a result that is not a decision. The explanation says so too."""
-    adopted_item_count: int = 0
-    """How many items of a multipart poll the group adopted."""
     silence: Silence | None = None
     qualified_label: LazyText | None = None
     """The label with a reservation: "Passed, with 3 of 4 stakeholder groups voting"."""
@@ -120,13 +116,8 @@ class PollOutcome:
 
     @property
     def label_as_sentence(self) -> LazyText:
-        """The label as a sentence, for lists: "Passed." Differing levels of consensus follow it."""
-        label = Text("{word}.", word=self.standalone_label)
-        return (
-            Text("{word} {text}", word=label, text=self.consensus_level_summary)
-            if self.consensus_level_summary
-            else label
-        )
+        """The label as a sentence, for lists: "Passed."."""
+        return Text("{word}.", word=self.standalone_label)
 
     @property
     def label_with_explanation(self) -> LazyText:

@@ -68,26 +68,22 @@ class Amendment:
     can_keep_vote: bool
 
 
-def list_rewordings(poll: Poll, changes: Iterable[PollChange]) -> list[PollChange]:
-    """List the changes that made a new version of the poll itself, rather than of one of its items."""
-    return [
-        change
-        for change in changes
-        if change.edit and change.edit.previous_values and change.edit.item_number == poll.item_number
-    ]
+def list_rewordings(changes: Iterable[PollChange]) -> list[PollChange]:
+    """List the changes that made a new version of a poll."""
+    return [change for change in changes if change.edit and change.edit.previous_values]
 
 
 def compare_since(poll: Poll, changes: Iterable[PollChange]) -> tuple[Passage, ...]:
     """Return the combined difference that a poll's latest changes have made."""
     old = current = Wording.from_poll(poll)
-    for change in reversed(list_rewordings(poll, changes)):
+    for change in reversed(list_rewordings(changes)):
         old = old.revert(change)
     return current.compare_with(old)
 
 
 def supports_keeping_votes(poll: Poll) -> bool:
     """Return whether a vote can be confirmed after an edit. An edit destroys secret ballots."""
-    return not (poll.rules.is_secret or poll.is_open_call or poll.item_count or poll.parent_id)
+    return not (poll.rules.is_secret or poll.is_open_call)
 
 
 class Segment(NamedTuple):

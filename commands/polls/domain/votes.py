@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from bot.framework.form_limits import MAX_FORM_FIELDS
@@ -43,7 +43,7 @@ class BallotPaper:
     @property
     def text_digest(self) -> str:
         """The digest of the text to which the vote applies."""
-        return self.poll.text_versions.ballot_digest
+        return self.poll.current_text_digest
 
     @property
     def previous_choice(self) -> str | None:
@@ -92,27 +92,7 @@ class VoteEntered:
     forecast: Forecast
 
 
-@frozen
-class AllItemsVoted:
-    """One choice was applied to `voted_count` items of a multipart poll. The others keep their earlier votes."""
-
-    choice: str
-    voted_count: int
-    item_count: int
-
-
-@frozen
-class ItemsVoted:
-    """Votes were cast on single items of a multipart poll. Items are given by number, in the poll's order."""
-
-    choices: Mapping[str, str]
-    votable: Sequence[str]
-    pending: Sequence[str]
-    recused: Sequence[str]
-    objection_notice: LazyText | None
-
-
-VoteEffect = VoteCast | ReasonSaved | SecretVoteCast | VoteWithdrawn | VoteEntered | AllItemsVoted | ItemsVoted
+VoteEffect = VoteCast | ReasonSaved | SecretVoteCast | VoteWithdrawn | VoteEntered
 
 
 @frozen

@@ -21,6 +21,7 @@ from commands.polls.permissions.closing import (
     require_can_close_sole_open_poll,
     require_can_reopen,
 )
+from commands.polls.selectors.details import build_poll_details
 from commands.polls.services.closing import cancelling, close, reopening, time_choice
 from commands.polls.views import closing
 from storage.polls.polls import Poll
@@ -32,8 +33,8 @@ router = CommandRouter(Poll)
 @router.command(guards={"poll": require_can_close}, render_overview_without_arguments=require_can_close_sole_open_poll)
 def close_poll(ctx: Context, command: ClosePoll) -> Reply:
     """Close a poll at a manager's request."""
-    closed = close.close_on_request(ctx, command.poll)
-    reply = closing.render_outcome(closed)
+    close.close_poll(ctx, command.poll, ctx.membership.participant_number)
+    reply = closing.render_outcome(build_poll_details(ctx.tx, command.poll, ctx.group))
     if not passes_guard(require_can_reopen, ctx, command.poll):
         return reply
     return reply.followed_by(ButtonRow(undo_buttons_for(partial(ReopenPoll, poll=command.poll), ctx.group.id)))
@@ -57,14 +58,14 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> Reply:
 
 @router.command(guards={"poll": require_can_cancel})
 def cancel_poll(ctx: Context, command: CancelPoll) -> Reply:
-    """Cancel a poll or one of its items. This is also the undo of posting it."""
+    """Cancel a poll. This is also the undo of posting it."""
     cancellation = cancelling.cancel_poll(ctx, command.poll, command.reason)
     return closing.render_cancellation(cancellation, command.reason)
 
 
 @router.command(guards={"poll": require_can_reopen})
 def reopen_poll(ctx: Context, command: ReopenPoll) -> Reply:
-    """Reopen a closed informal poll, or undo the cancellation of a poll or item."""
+    """Reopen a closed informal poll, or undo the cancellation of a poll."""
     if command.poll.state == PollStatus.CLOSED:
         reopening.reopen_closed_poll(ctx, command.poll)
         return closing.render_voting_resumed(command.poll)

@@ -55,9 +55,8 @@ def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: GroupPr
     ):
         return None  # None deletes the card.
     if context.address.is_mailing_list:
-        items = polls.list_poll_items(context.tx, poll.id)
         return MessageContent(
-            card.render_mailing_list_card(details, items),
+            card.render_mailing_list_card(details),
             group.locale,
             notification_text=card.format_mailing_list_subject(poll),
         )
@@ -134,7 +133,7 @@ def _render_announcement(context: MessageContext[UnitOfWork], ended_polls: list[
             poll,
             get_outcome(tx, poll),
             cards.get((POLL_CARD_KIND, poll.key)),
-            disclosures.summarize_poll(tx, poll.parent_id or poll.id).ai_use if is_list else None,
+            disclosures.summarize_poll(tx, poll.id).ai_use if is_list else None,
         )
         for poll in ended_polls
     ]

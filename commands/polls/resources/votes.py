@@ -3,36 +3,33 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from typing import Annotated, ClassVar, Literal, assert_never
 
 from pydantic import Field
 
 from bot.blocks import Button
 from bot.domain.polls.choices import format_option_key
-from bot.domain.polls.methods import ABSTAIN, NO, OBJECT, BallotType, VotingMethod
+from bot.domain.polls.methods import ABSTAIN, NO, BallotType
 from bot.domain.schemas import PAGE_SIZE, Filters, RequestBody, RequestPersonId, Schema
 from bot.errors import invalid_argument_error, permission_denied_error
 from bot.framework.resources import list_after_cursor, make_action
-from bot.i18n import Code, LazyText, Plural, Text, verbatim_text
+from bot.i18n import Code, Text
 from commands.common.context import Context
 from commands.polls import permissions, schemas
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.ballots import list_choices
-from commands.polls.domain.counting.item_results import CONFLICT_OF_INTEREST_CHOICE, parse_item_score
 from commands.polls.domain.details import CallerVote, PollDetails
 from commands.polls.domain.scores import list_ratings
 from commands.polls.domain.votes import WITHDRAW_CHOICE
 from commands.polls.schemas import Choice
 from commands.polls.selectors.counts import MAX_EXPORTED_VOTES
-from commands.polls.selectors.own_vote import find_own_voter
 from commands.polls.selectors.read_models import BALLOT_TYPES, get_vote_reason, make_choice, make_vote
 from commands.polls.selectors.voter_lists import can_see_votes
 from commands.polls.views import labels
 from commands.polls.views.disclosure import explain_ballot_privacy, summarize_ballot_privacy
-from commands.polls.views.items import make_item_vote_buttons
 from storage.members.references import StakeholderGroupIndex
-from storage.polls import ballots, interests, poll_items, polls
+from storage.polls import ballots
 from storage.polls.polls import Poll
 from storage.polls.states import VoteVisibility
 
@@ -61,18 +58,17 @@ def make_ballot_paper(ctx: Context, details: PollDetails, own: CallerVote) -> sc
     may_take_part = ctx.membership_or_none is not None or poll.has_record_date
     if not (may_take_part and permissions.can_vote(ctx, poll)):
         return None
-    choices, shortcuts = _get_item_answers(ctx, poll) if poll.item_count else _get_answers(ctx, details)
+    choices, shortcuts = _get_answers(ctx, details)
     reason: Literal["optional", "required", "forbidden"] = poll.reason_policy.value
     if poll.visibility == VoteVisibility.SECRET:
         reason = "forbidden"
     return schemas.BallotPaper(
-        type="items" if poll.item_count else BALLOT_TYPES.get(method, "choice"),
+        type=BALLOT_TYPES.get(method, "choice"),
         version=poll.current_text_digest,
         choices=choices,
         ratings=_list_rating_choices(ctx, poll),
         budget=details.rules.budget or None,
         max_choices=details.rules.max_choices or None,
-        items=_list_ballot_items(ctx, poll),
         reason=reason,
         privacy_notice=ctx.localize(summarize_ballot_privacy(poll, details.group)),
         privacy_details=ctx.localize_optional(explain_ballot_privacy(poll, details.group)),
@@ -97,14 +93,6 @@ def _get_answers(ctx: Context, details: PollDetails) -> tuple[list[Choice], list
     return [make_choice(ctx, poll, key) for key in keys], shortcuts
 
 
-def _get_item_answers(ctx: Context, parent: Poll) -> tuple[list[Choice], list[Button]]:
-    if parent.is_scored:
-        return _list_score_choices(ctx), []
-    choices = [make_choice(ctx, parent, key) for key in list_choices(parent.rules, parent.options) if key != OBJECT]
-    # A button without a choice only opens a form.
-    return choices, [button for button in make_item_vote_buttons(parent) if "choice" in dict(button.values)]
-
-
 def _list_rating_choices(ctx: Context, poll: Poll) -> list[Choice]:
     if poll.method.traits.ballot_type is not BallotType.RATINGS:
         return []
@@ -113,35 +101,6 @@ def _list_rating_choices(ctx: Context, poll: Poll) -> list[Choice]:
             key=level, label=level if level.isdigit() else ctx.localize(labels.format_rating_label(level)), side=None
         )
         for level in list_ratings(poll.method, poll.rules.budget)
-    ]
-
-
-def _list_score_choices(ctx: Context) -> list[Choice]:
-    scores: dict[str, LazyText] = {str(n): Plural("{n} point", "{n} points", n=n) for n in range(6)}
-    scores[CONFLICT_OF_INTEREST_CHOICE] = Text("Conflict of interest")
-    return [Choice(key=key, label=ctx.localize(label), side=None) for key, label in scores.items()]
-
-
-def _list_ballot_items(ctx: Context, parent: Poll) -> list[schemas.BallotItem]:
-    if not parent.item_count or (voter := find_own_voter(ctx, parent)) is None:
-        return []
-    conflicted: Collection[str] = ()
-    if parent.is_scored:
-        conflicted = interests.list_conflicted_poll_item_numbers(ctx.tx, parent.id, voter.participant_number)
-    if "" in conflicted:  # The interest is in the whole poll.
-        return []
-    votes = poll_items.list_item_votes(ctx.tx, parent.id, voter.membership_id, voter.participant_number)
-    current = {vote.item_number: vote.choice for vote in votes if vote.item_number not in conflicted}
-    if parent.rules.method is VotingMethod.SCORE:
-        current = {number: choice and str(parse_item_score(choice)) for number, choice in current.items()}
-    return [
-        schemas.BallotItem(
-            number=item.item_number,
-            title=ctx.localize(verbatim_text(item.question)),
-            choice=current[item.item_number] or None,
-        )
-        for item in polls.list_poll_items(ctx.tx, parent.id)
-        if item.item_number in current
     ]
 
 
@@ -171,7 +130,7 @@ class VoteRequest(RequestBody):
 
 def _format_ballot(ballot: schemas.Ballot, poll: schemas.Poll) -> str:
     """Format a ballot as a voter would type it, so that the command validates it."""
-    expected = "choice" if poll.items or poll.parent_id else BALLOT_TYPES.get(poll.method, "choice")
+    expected = BALLOT_TYPES.get(poll.method, "choice")
     is_abstention = isinstance(ballot, schemas.ChoiceBallot) and ballot.choice in (ABSTAIN, NO)
     if ballot.type != expected and not is_abstention:
         raise invalid_argument_error(
@@ -179,7 +138,7 @@ def _format_ballot(ballot: schemas.Ballot, poll: schemas.Poll) -> str:
         )
     match ballot:
         case schemas.ChoiceBallot():
-            return ballot.choice if poll.items else _join_keys("", [ballot.choice])
+            return _join_keys("", [ballot.choice])
         case schemas.ApprovalBallot():
             return _join_keys("|", ballot.approved)
         case schemas.RankingBallot():

@@ -10,7 +10,7 @@ from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.extra_texts import get_extra_texts
 from bot.domain.polls.results import PollResult, ResultRow
 from storage.charters.charters import PollCharter
-from storage.polls import agreements, personnel, polls, voter_rolls
+from storage.polls import agreements, personnel, voter_rolls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -20,15 +20,6 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
     options = personnel.get_options_for_audit_log(poll) if poll.participant_numbers else poll.options
     optional: dict[str, AuditValue] = {**get_extra_texts(poll), "options": list(options)}
     optional["digest"] = poll.current_text_digest
-    if poll.item_count:
-        optional["items"] = [
-            {
-                "item": item.item_number,
-                "question": item.question,
-                **({"text": item.text} if item.text else {}),
-            }
-            for item in polls.list_poll_items(tx, poll.id)
-        ]
     facts: dict[str, AuditValue] = {
         "question": poll.audit_question,
         **{name: value for name, value in optional.items() if value},

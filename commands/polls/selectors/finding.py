@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from itertools import islice
 
-from bot.contracts.arguments import SHORT_ID_ITEM_SUFFIX_PATTERN
 from bot.contracts.interactions import Suggestion, SystemActor
 from bot.errors import not_found_error
 from bot.framework.calls import button_for
@@ -24,7 +22,7 @@ from storage.polls.states import PollStatus
 from storage.polls.voters import has_voted
 from storage.session import UnitOfWork
 
-_SHORT_ID_PATTERN = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{SHORT_ID_ITEM_SUFFIX_PATTERN})?)"
+_SHORT_ID_PATTERN = r"(?i)(?:p[-\s]?)?([0-9]{1,9})"
 MAX_OPEN_POLLS = 100
 """The maximum number of polls that a group can have open at once."""
 
@@ -43,7 +41,7 @@ def get_poll(ctx: Context, raw: str, *, is_key: bool) -> Poll:
     elif is_key:
         poll = voters.find_poll_by_key(ctx.tx, ctx.group.id, raw, ctx.person.id)
     elif match := re.fullmatch(_SHORT_ID_PATTERN, raw.strip()):
-        poll = voters.find_poll_by_number(ctx.tx, ctx.group.id, int(match[1]), match[2][1:], ctx.person.id)
+        poll = voters.find_poll_by_number(ctx.tx, ctx.group.id, int(match[1]), ctx.person.id)
     if poll is None:
         text = Text("No poll matches “{input}”.", input=raw)
         show = button_for(Text("View polls"), ListPolls)
@@ -59,9 +57,7 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
     if ctx.group_or_none is None:
         return ()
     query = normalize_name(raw)
-    match = re.fullmatch(_SHORT_ID_PATTERN, query.rstrip("."))
-    if match and "." in query:  # A dot after a short id asks for the items of that poll.
-        return _suggest_items(ctx, int(match[1]), match[2], is_suitable)
+    match = re.fullmatch(_SHORT_ID_PATTERN, query)
     # Open polls are listed separately, because they may be older than the newest polls.
     by_id = {
         poll.id: poll
@@ -84,20 +80,6 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
     return [
         Suggestion(poll.short_id, lists.format_poll_suggestion(poll, own[poll.id]))
         for poll in matches[:MAX_MENU_OPTIONS]
-    ]
-
-
-def _suggest_items(ctx: Context, number: int, suffix: str, is_suitable: SuggestionFilter) -> list[Suggestion]:
-    """Suggest the items of a poll whose short ids continue with `suffix`, such as ".2"."""
-    parent = polls.find_by_number(ctx.tx, ctx.group.id, number)
-    items = polls.list_poll_items(ctx.tx, parent.id) if parent else ()
-    own = get_own_voters(ctx, items)
-    matching_items = (
-        item for item in items if f"{item.item_number}.".startswith(f"{suffix}."[1:]) and is_suitable(item)
-    )
-    return [
-        Suggestion(item.short_id, lists.format_poll_suggestion(item, own[item.id]))
-        for item in islice(matching_items, MAX_MENU_OPTIONS)
     ]
 
 

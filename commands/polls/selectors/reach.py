@@ -61,8 +61,7 @@ class RollReach:
         count = sum(
             voter.has_outdated_vote for voter in self.voters if row.stakeholder_name in (None, voter.stakeholder)
         )
-        # Objecting to an item is turnout in its multipart poll.
-        return replace(row, reach=replace(row.reach, outdated_count=min(count, row.eligible_count - row.voted_count)))
+        return replace(row, reach=replace(row.reach, outdated_count=count))
 
     def is_cut_off(self, row: ResultRow) -> bool:
         """Return whether nobody in a stakeholder group was notified, and none chose that by being off or away."""
@@ -113,7 +112,7 @@ def get_live_turnout(ctx: Context, poll: Poll, rows: Sequence[ResultRow]) -> Liv
     until = None
     if poll.last_call:
         until = poll.closes_at
-    elif poll.rules.has_last_call and poll.parent_id is None:
+    elif poll.rules.has_last_call:
         until = get_poll_calendar(ctx.group, poll).add(poll.closes_at, LAST_CALL_PERIOD)
     rows = [reach.add_outdated_votes(add_reach(row, unnotified, is_secret=poll.rules.is_secret)) for row in rows]
     return LiveTurnout(rows, reach, until)

@@ -182,7 +182,7 @@ def make_outcome(ctx: Context, outcome: PollOutcome) -> schemas.Outcome:
 
 def make_vote(ctx: Context, groups: StakeholderGroupIndex, poll: Poll, vote: NamedVote) -> schemas.Vote:
     """Convert a vote that the viewer may see."""
-    choice = None if poll.item_count else make_choice(ctx, poll, vote.choice)
+    choice = make_choice(ctx, poll, vote.choice)
     return schemas.Vote(
         voter=PersonRef(
             id=vote.participant_number,
@@ -192,8 +192,8 @@ def make_vote(ctx: Context, groups: StakeholderGroupIndex, poll: Poll, vote: Nam
         capacity=vote.capacity,
         capacity_label=ctx.localize(format_capacity(vote.capacity)) if vote.capacity else None,
         ballot=make_ballot(poll, vote.choice),
-        label=choice.label if choice else None,
-        side=choice.side if choice else None,
+        label=choice.label,
+        side=choice.side,
         reason=ctx.localize(verbatim_text(get_vote_reason(vote))) or None,
     )
 
@@ -218,9 +218,9 @@ def make_choice(ctx: Context, poll: Poll, stored: str) -> Choice:
 
 
 def make_ballot(poll: Poll, stored: str) -> schemas.Ballot | None:
-    """Convert a stored choice to the ballot of the poll's method. A multipart poll has none of its own."""
+    """Convert a stored choice to the ballot of the poll's method."""
     method = poll.method
-    if poll.item_count or not stored:
+    if not stored:
         return None
     if stored == ABSTAIN or method not in BALLOT_TYPES:
         return schemas.ChoiceBallot(choice=stored)

@@ -60,7 +60,7 @@ def get_call_to_vote(
     has_news = voter is None or voter.changed_seq or poll.last_call or poll.corrected_at or poll.posting.reminded_at
     batch = batch or (poll,)
     poll_ids = tuple(listed.id for listed in batch)
-    is_promised = poll.is_record or (can_pass_unless_objected(poll) and not poll.item_count)
+    is_promised = poll.is_record or can_pass_unless_objected(poll)
     list_changes = partial(poll_changes.list_changes_by_poll, tx, poll_ids)
     # A record's notice names no groups, so its attendance need not be read for each voter.
     list_silent = list_last_call_groups if poll.is_record and ignores_vote else list_unheard_groups

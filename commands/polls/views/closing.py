@@ -9,14 +9,12 @@ from bot.blocks import Button, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
-from bot.i18n import Code, Plural, ShortDateTime, Text
+from bot.i18n import Code, ShortDateTime, Text
 from bot.rendering.phrases import ensure_full_stop, join_sentences
 from commands.polls.commands.closing import CancelPoll, ReopenPoll
 from commands.polls.domain.changes import (
     Cancellation,
-    CountPending,
     DrawAnnounced,
-    ItemCanceled,
     PollCanceled,
     PostingUndone,
     TimeChosen,
@@ -27,7 +25,7 @@ from commands.polls.views.confirmations import format_saved_reason
 from storage.polls.polls import Poll
 
 
-def render_outcome(closed: PollDetails | CountPending | DrawAnnounced) -> Reply:
+def render_outcome(closed: PollDetails | DrawAnnounced) -> Reply:
     """Render the outcome with any tie or draw, or say what it still waits for."""
     match closed:
         case PollDetails():
@@ -35,8 +33,6 @@ def render_outcome(closed: PollDetails | CountPending | DrawAnnounced) -> Reply:
             outcome = closed.outcome
             text = join_sentences(outcome.explanation, outcome.silence.sentence if outcome.silence else None)
             return Reply.from_parts(replace(outcome.status_line, text=text), draws.render_tie_details(closed))
-        case CountPending():
-            return Reply.from_text(Text("Voting has ended. The result will be available shortly."))
         case DrawAnnounced():
             return Reply.from_parts(draws.render_draw_announcement(closed.details))
 
@@ -65,7 +61,7 @@ def render_time_withdrawn(poll: Poll) -> Reply:
 
 
 def render_poll_reopened(poll: Poll) -> Reply:
-    """Confirm that a poll or item is open again."""
+    """Confirm that a poll is open again."""
     return Reply.from_parts(StatusLine(Text("Reopened:", context="done"), poll.question))
 
 
@@ -81,8 +77,6 @@ def render_cancellation(cancellation: Cancellation, reason: str) -> Reply:
     match cancellation:
         case PollCanceled():
             return _render_poll_canceled(cancellation, reason).followed_by(warnings)
-        case ItemCanceled():
-            return _render_item_canceled(cancellation, reason).followed_by(warnings)
         case PostingUndone(poll=poll):
             status = StatusLine(Text("Undone:"), poll.question)
             return Reply.from_parts(status, warnings, undo_button=labels.make_repeat_poll_button(poll))
@@ -99,23 +93,6 @@ def _render_poll_canceled(canceled: PollCanceled, reason: str) -> Reply:
         )
         buttons.append(make_stop_series_button(next_round.group_id, next_round.key))
     return Reply.from_parts(StatusLine(Text("Cancelled:"), line), ButtonRow(buttons), undo_button=repeat)
-
-
-def _render_item_canceled(canceled: ItemCanceled, reason: str) -> Reply:
-    item = canceled.item
-    objections = None
-    if canceled.open_objection_count:
-        objections = Plural(
-            "{n} objection to this item remains on record but no longer needs a response.",
-            "{n} objections to this item remain on record but no longer need a response.",
-            n=canceled.open_objection_count,
-        )
-    return Reply.from_parts(
-        StatusLine(
-            Text("Cancelled:"), join_sentences(ensure_full_stop(item.question), objections, format_saved_reason(reason))
-        ),
-        ButtonRow(undo_buttons_for(partial(ReopenPoll, poll=item), item.group_id)),
-    )
 
 
 def format_series_not_opened(poll: Poll) -> Text:

@@ -91,7 +91,7 @@ def format_label_with_way(poll: Poll, decision: Decision, outcome: PollOutcome) 
     is_plain = word in (Text("Passed"), Text("Rejected"))
     if is_vote(poll):
         return Text("{word} by vote", word=word) if is_plain else Text("{word}, by vote", word=word)
-    if not decision.is_declared and (poll.item_count or not outcome.is_adopted):
+    if not decision.is_declared and not outcome.is_adopted:
         return Text("{word} in a consensus poll", word=word)
     return Text("{word} by consensus", word=word) if is_plain else word
 

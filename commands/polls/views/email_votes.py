@@ -39,7 +39,7 @@ def make_answer_buttons(poll: Poll) -> tuple[Button, ...]:
     if poll.collects_answers:
         return (labels.make_vote_button(poll, Text("Answer")),)
     rules = poll.rules
-    if poll.visibility == VoteVisibility.SECRET or poll.item_count or rules.method in BALLOT_FORM_PROMPTS:
+    if poll.visibility == VoteVisibility.SECRET or rules.method in BALLOT_FORM_PROMPTS:
         return ()
     return tuple(
         labels.make_vote_button(poll, labels.format_button_label(poll.options, choice), choice=choice)

@@ -25,7 +25,7 @@ from commands.governance.objections.commands import RaiseObjection
 from commands.polls.commands.editing import AddPollOption
 from commands.polls.commands.voting import CastVote
 from commands.polls.domain.ballots import list_choices
-from commands.polls.views import items, labels
+from commands.polls.views import labels
 from storage.polls.polls import Poll
 
 MAX_INLINE_TEXT_LENGTH = 600
@@ -51,7 +51,7 @@ _ADD_OPTION_LABEL = Text("Add option")
 
 def is_shown_in_full(poll: Poll) -> bool:
     """Return whether a card or a notification has room for all that is voted on, and so may have vote buttons."""
-    return len(poll.text) <= MAX_INLINE_TEXT_LENGTH and not poll.item_count
+    return len(poll.text) <= MAX_INLINE_TEXT_LENGTH
 
 
 def render_text(poll: Poll, *, is_full: bool = False) -> tuple[Block, ...]:
@@ -72,8 +72,6 @@ def render_vote_controls(poll: Poll) -> ButtonRow | Select:
     """Render a button for each choice, a select menu, or the buttons that open a ballot form."""
     if poll.collects_answers:
         return ButtonRow(labels.make_response_buttons(poll))
-    if poll.item_count:
-        return ButtonRow(items.make_item_vote_buttons(poll))
     choices = list_choices(poll.rules, poll.options)
     if poll.method.has_custom_options and not _offers_abstention(poll):
         choices = list_option_keys(poll.options)

@@ -39,8 +39,8 @@ async def test_vote_on_the_list_requires_confirmation(pooled_database_url: str) 
             "Your vote: Yes"
             in (await mailbox.site.make_client().click("Vote", page, **{"f-choice": "yes"})).visible_text
         )
-        await ana.send('/call "The plan" items:"Purpose\nAccess" closes:"in 5 days"')
-        assert "1 Purpose\n2 Access" in get_email_text(await mailing_list.wait_for_post(4))
+        await ana.send('/call "The plan" text:"Purpose and access" closes:"in 5 days"')
+        assert "Purpose and access" in get_email_text(await mailing_list.wait_for_post(4))
 
 
 @pytest.mark.parametrize("rewrites_from", [False, True])

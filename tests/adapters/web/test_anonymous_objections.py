@@ -135,18 +135,18 @@ async def test_members_whom_a_coordinator_made_up_do_not_hide_an_objector(site: 
     assert "You cannot object anonymously in this poll" in refused.text
 
 
-async def test_rewording_an_anonymous_objection_to_an_item_does_not_reveal_a_listed_member(site: Site) -> None:
+async def test_rewording_an_anonymous_objection_does_not_reveal_a_listed_member(site: Site) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
     for line in (
         '/group create "Tea" rules:consent stakeholders:none',
         "/group settings stakeholders:government",
         "/member import " + " | ".join(f"@{name}, government" for name in PEOPLE[1:]),
-        '/poll "Publish?" items:"1. Tea | 2. Cake" closes:"in 5 days"',
+        '/poll "Publish?" closes:"in 5 days"',
     ):
         await ana.send(line)
     before = await site.world.read_db(lambda tx: memberships.find_by_number(tx, 1, ParticipantNumber(2)))
-    await ben.send('/object P-1 "No" item:1 attribution:member')
-    await ben.send('/object P-1 "Not yet" item:1')
+    await ben.send('/object P-1 "No" attribution:member')
+    await ben.send('/object P-1 "Not yet"')
     assert await site.world.read_db(lambda tx: memberships.find_by_number(tx, 1, ParticipantNumber(2))) == before
 
 

@@ -76,9 +76,9 @@ async def test_common_tasks_take_at_most_three_clicks(site: Site, email_group: E
         await luz.start_at(home)
         text = await luz.click("Read and vote")
         assert luz.page.url == f"{home}/P-5"
-        assert text.index(REPORT) < text.index("Old readings stay online") < text.index("Agree to all")
-        assert "Vote cast" in await luz.click("Agree to all")
-        assert luz.clicks == 2, "a member reads a report in parts, and agrees"
+        assert text.index(REPORT) < text.index("Old readings stay online") < text.index("Abstain")
+        assert "Vote cast" in await luz.click("Yes")
+        assert luz.clicks == 2, "a member reads a report, and votes"
 
     async with open_phone(email_group.hana) as hana:
         for kind, values, button, expected in (

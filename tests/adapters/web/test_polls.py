@@ -38,8 +38,6 @@ BALLOTS = {
         "f-choice 1": "#1=maybe",
         "f-choice 2": "#2=yes",
     },
-    'items:"Budget | Venue"': {"f-choice 1": "1=yes", "f-choice 2": "2=no"},
-    'items:"Budget | Venue" method:score': {"f-choice 1": "1=4", "f-choice 2": "2=1"},
 }
 
 
@@ -266,10 +264,10 @@ async def test_disposition_is_paginated_but_its_csv_file_is_complete(
 ) -> None:
     monkeypatch.setattr("commands.governance.objections.resources.DISPOSITION_PAGE_SIZE", 2)
     await create_web_group(site)
-    await site.world.get_actor("ana").send('/call "Our draft" asks:comments items:"Scope | Fees"')
-    for name, item in (("ben", 2), ("cleo", 1), ("dan", 2)):
+    await site.world.get_actor("ana").send('/call "Our draft" asks:comments')
+    for name in ("cleo", "ben", "dan"):
         await site.world.get_actor(name).send("/member join government")
-        await site.world.get_actor(name).send(f'/comment P-1.{item} "Remark by {name}"')
+        await site.world.get_actor(name).send(f'/comment P-1 "Remark by {name}"')
     visitor = site.make_client()
     first = await visitor.get("/harmattan/P-1/disposition")
     assert re.findall(r"Remark by (\w+)", first.text) == ["cleo", "ben"]

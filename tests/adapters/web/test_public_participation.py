@@ -24,14 +24,13 @@ async def test_guest_comments_are_escaped_rate_limited_and_purged(
     async with open_site(pooled_database_url) as site:
         ana = site.world.get_actor("ana")
         await create_web_group(site)
-        await ana.send('/call "The draft" asks:comments items:"1. Purpose\n2. Access" closes:"in 50 days"')
+        await ana.send('/call "The draft" asks:comments closes:"in 50 days"')
         page = await site.make_client().get("/harmattan/P-1")
-        assert page.visible_text.count("Comment ") == 2, "each part has its own link"
         form = await site.make_client().click("Comment", page)
         assert '<option value="1" selected>' in form.text
         address = "/harmattan/ask/objection.raise?poll=P-1&kind=comment"
 
-        bad = {"text": HOSTILE_TEXT, "organisation": HOSTILE_TEXT, "item": "2"}
+        bad = {"text": HOSTILE_TEXT, "organisation": HOSTILE_TEXT}
         response = await submit_as_guest(site, address, "Submit comment", "eve@example.org", name=HOSTILE_TEXT, **bad)
         assert "Comment posted" in response.visible_text
         for path in ("/harmattan/P-1", "/harmattan/P-1/comments", "/harmattan/O-1"):

@@ -30,7 +30,7 @@ async def test_page_lists_titles_first_and_links_to_comments(site: Site) -> None
     await ana.send('/poll open "Share towers?"')
     await ben.send('/object P-2 "It leaves out <b>**community**</b> networks"')
     await site.world.advance(hours=1)
-    await ana.send('/poll open "Both?" items:"Community halls\nMesh networks"')
+    await ana.send('/poll open "Both?" text:"Community halls\nMesh networks"')
     await ana.send('/action add "Thank the community"')
 
     assert await search_as_visitor(site, "networks+COMMUNITY") == ["D-1", "P-3", "P-2"]
@@ -56,20 +56,19 @@ async def test_visitors_find_only_what_is_public(site: Site) -> None:
     assert "Note by ben" in (await ana.send("/search oolong")).text
 
 
-@pytest.mark.parametrize("items", ["", 'items:"Green oolong\nDark oolong"'])
-async def test_private_draft_stays_private_when_its_vote_starts_later(site: Site, items: str) -> None:
+async def test_private_draft_stays_private_when_its_vote_starts_later(site: Site) -> None:
     members = ana, ben, *_ = await create_group(site.world)
-    await ana.send(f'/poll open "Buy oolong?" draft:yes {items}')
+    await ana.send('/poll open "Buy oolong?" draft:yes')
     await ben.send('/comment P-1 "I like oolong"')
     await site.world.advance(hours=1)
     await publish_group(ana)
     await ana.send("/poll start P-1")
     for member in members:
-        await member.send(f"/vote {'P-1.1' if items else 'P-1'} yes")
+        await member.send("/vote P-1 yes")
     await site.world.advance(days=14)
 
     assert await search_as_visitor(site, "oolong") == []
-    for path in ("", "/polls", "/P-1.1", "/decisions", "/D-1", ".json", ".atom", ".ics"):
+    for path in ("", "/polls", "/P-1", "/decisions", "/D-1", ".json", ".atom", ".ics"):
         assert "oolong" not in (await site.make_client().get(f"/tea{path}")).text, path
 
 
@@ -143,12 +142,12 @@ async def test_members_find_the_reasons_of_visible_votes(site: Site) -> None:
     assert "Reason given by ben" in (await ana.send("/search oolong")).text
     assert await search_as_visitor(site, "oolong") == []
 
-    await ana.send('/poll open "Both?" items:"Cups\nPots" closes:"in 2 days"')
-    await ben.send('/vote P-2.2 yes reason:"They suit oolong"')
+    await ana.send('/poll open "Both?" closes:"in 2 days"')
+    await ben.send('/vote P-2 yes reason:"They suit oolong"')
     await site.world.advance(days=14)
     client = await sign_in_as(site, "ana")
-    assert 'href="/tea/P-2.2/votes"' in (await client.get("/tea/search?q=suit")).text
-    assert "They suit oolong" in (await client.get("/tea/P-2.2/votes")).text
+    assert 'href="/tea/P-2/votes"' in (await client.get("/tea/search?q=suit")).text
+    assert "They suit oolong" in (await client.get("/tea/P-2/votes")).text
 
     await ana.send('/poll open "Milk?" method:consent')
     await ben.send('/vote P-3 object reason:"It spoils oolong"')

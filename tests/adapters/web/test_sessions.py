@@ -301,18 +301,16 @@ async def take_over(site: Site, ana: Actor, method: str) -> WebClient:
 
 
 @pytest.mark.parametrize("method", ["link", "address"])
-@pytest.mark.parametrize("options", ["", 'items:"Collect | Publish"'])
-async def test_coordinator_cannot_read_named_vote_before_poll_closes(site: Site, method: str, options: str) -> None:
+async def test_coordinator_cannot_read_named_vote_before_poll_closes(site: Site, method: str) -> None:
     ana = (await make_group(site)).ana
-    await ana.send(f'/poll open "Publish?" closes:"in 9 days" {options}')
+    await ana.send('/poll open "Publish?" closes:"in 9 days"')
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
     await submit_command(kofi, "poll vote", poll="P-2", choice="no", reason="Zebras")
 
     spy = await take_over(site, ana, method)
     assert WITHHELD in (await spy.get("/harmattan/P-2")).visible_text
-    polls = ("P-2", "P-2.1") if options else ("P-2",)
-    pages = [await spy.get(path.format(poll)) for poll in polls for path in BALLOT_PATHS]
-    pages += [await submit_command(spy, "poll show", poll=poll) for poll in polls]
+    pages = [await spy.get(path.format("P-2")) for path in BALLOT_PATHS]
+    pages.append(await submit_command(spy, "poll show", poll="P-2"))
     pages.append(await spy.get("/inbox"))
     for page in pages:
         assert not re.search(

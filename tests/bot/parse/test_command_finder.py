@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
@@ -13,7 +12,6 @@ from bot.contracts.interactions import Request, RequestSource, Suggestion, UserL
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, ErrorCode
 from bot.framework.feature import EntityLookup, Feature
-from bot.framework.params import EntityParam
 from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.parse.command_finder import UnknownNameError
@@ -21,7 +19,6 @@ from bot.parse.tokenizer import join_tokens_as_typed
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.system import SystemClock, generate_key
 from commands import FEATURES
-from scripts import score_lines as table
 from storage.session import UnitOfWork
 from tests.support.samples import sample_feature
 
@@ -125,28 +122,6 @@ def _describe_parse(line: str) -> str:
         f"{parsed.signature.path} {parsed.raw_arguments} {parsed.missing_param_names}"
         f" {parsed.is_unambiguous} {len(parsed.errors)}"
     )
-
-
-def test_item_id_is_accepted_wherever_a_poll_or_decision_id_is() -> None:
-    """In every known line, `P-1.35.2` is parsed in the same way as `P-1`."""
-    examples = [spec.command.example for spec in ENGINE.signatures.values() if spec.command.example]
-    lines = [
-        example if isinstance(example, str) else format_text(example, UserLocale(), PlainMarkup())
-        for example in examples
-    ]
-    lines += [row.text for row in table.read_corpus().lines]
-    named = re.compile(r"\b([PpDd]-?[0-9]+)\b(?!\.)")
-    read = {line: _describe_parse(line) for line in lines if named.search(line)}
-    for line, expected in read.items():
-        assert _describe_parse(named.sub(r"\1.35.2", line)) == named.sub(r"\1.35.2", expected), line
-    paths = {
-        spec.path
-        for spec in ENGINE.signatures.values()
-        for param in spec.positional_params
-        if param.required and isinstance(param.type, EntityParam) and param.type.kind in ("poll", "decision")
-    }
-    seen = {path for path in paths for reading in read.values() if reading.startswith(f"{path} {{")}
-    assert seen == {path for path in paths if ENGINE.signatures[path].command.permission.is_requestable_by_users}
 
 
 def test_quoted_word_is_not_a_verb() -> None:

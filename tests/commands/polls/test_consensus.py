@@ -167,19 +167,6 @@ async def test_objector_is_asked_whether_an_edit_resolves_it(world: World, has_r
     assert "Passed." in await read_result(ana)
 
 
-async def test_each_item_has_its_own_silence_and_objections(world: World) -> None:
-    ana, ben, cleo, *_ = await create_five(world)
-    await ana.send('/consensus "Adopt the plan?" items:"1. Budget\n2. Venue\n3. Survey"')
-    await ben.send("/vote P-1.1 agree")
-    await cleo.send('/object P-1.3 "Too long"')
-    await ana.send('/poll edit P-1.2 question:"New venue" confirmed:yes')
-
-    assert "No consensus: item 3" in await read_result(ana)
-    assert "5 were notified and silent" in await read(ana, "/poll show P-1.2")
-    assert "D-1.3" not in await read(ana, "/poll show P-1.3")
-    await ana.send('/poll "Survey?" like:P-1.3 method:vote')
-
-
 @pytest.mark.parametrize("charter", ["", "balanced confirmed:yes", "roberts-majority"])
 async def test_blocked_poll_rejects_nothing_where_a_vote_can_follow(world: World, charter: str) -> None:
     ana, ben, cleo, *_ = await create_five(world, charter)

@@ -93,12 +93,6 @@ async def test_secret_ballot_that_could_need_all_votes_of_a_group_is_refused(wor
     assert "could reveal how its members voted" in " ".join(refused.text.split())
 
 
-async def test_items_cannot_be_secret_through_the_charter_either(world: World) -> None:
-    ana, *_ = await create_group(world, charter='majority overrides:"visibility=secret"')
-    refused = await ana.send('/poll open "Adopt?" items:"Budget | Venue"', expect="refusal")
-    assert "A poll with several items cannot be secret." in refused.text
-
-
 # Named polls
 
 
@@ -175,12 +169,6 @@ async def test_public_audit_log_has_no_counts_of_a_draw(world: World) -> None:
     log = await read_page(world, "/tea/record.json")
     assert "poll.drawn" in log
     assert "ballots" not in log
-
-
-async def test_small_groups_score_cannot_be_derived_from_the_averages(world: World) -> None:
-    await hold_poll(world, 'method:score items:"Budget | Venue"', "1=4|2=3 " * 11 + "1=0|2=0")
-    scores = json.loads(await read_page(world, "/tea/P-1.json"))["poll"]["item_scores"]
-    assert [group["name"] for group in scores["by_stakeholder_group"] if group["averages"]] == [GOVERNMENT]
 
 
 # Outsiders

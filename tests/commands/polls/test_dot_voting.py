@@ -48,7 +48,6 @@ async def test_budget_covers_all_pages_of_a_ballot(world: World) -> None:
         "A, B method:dots budget:0",
         "A, B method:dots budget:21",
         "A, B method:ranked budget:3",
-        'method:dots items:"A | B"',
     ],
 )
 async def test_invalid_budget_opens_no_poll(world: World, arguments: str) -> None:

@@ -26,9 +26,9 @@ from tests.support.table_cases import mark_slow
 pytestmark = pytest.mark.all_modules
 
 PRESETS = sorted(file.stem for file in PRESETS_DIR.glob("*.toml"))
-QUESTIONS = {"P-1": "Publish the draft.", "P-2": "Raise the fee.", "P-3": "Adopt the report."}
-"""Everyone supports the first. Dan opposes the second, and item 2 of the third."""
-OPPOSED = "P-2", "P-3.2"
+QUESTIONS = {"P-1": "Publish the draft.", "P-2": "Raise the fee."}
+"""Everyone supports the first. Dan opposes the second."""
+OPPOSED = "P-2"
 LEVELS = "consensus", "rough consensus", "dissent", "no consensus", "divergence"
 _REQUEST_IDS = count()
 
@@ -53,9 +53,7 @@ def format_outcomes(models: Iterable[Mapping[str, Any]], title: str = "question"
     return "\n".join(f"{model[title]} {model['outcome']['label']}" for model in models if model["outcome"])
 
 
-async def list_outcome_views(
-    ana: Actor, row: EndedPoll, lists: dict[str, str], report: str
-) -> AsyncIterator[tuple[str, str]]:
+async def list_outcome_views(ana: Actor, row: EndedPoll, lists: dict[str, str]) -> AsyncIterator[tuple[str, str]]:
     """Yield the name and text of each view that should show a poll's outcome."""
     short_id = row.poll.short_id
     yield "Details", await read_view(ana, f"/poll show {short_id}")
@@ -63,9 +61,6 @@ async def list_outcome_views(
     yield "minutes", await read_view(ana, f"/poll show {short_id} section:minutes")
     if row.decision is not None:
         yield "decision", await read_view(ana, f"/decision show {short_id}")
-    if row.poll.item_number:
-        yield "report", report
-        return
     yield "card", format_response(Reply(ana.world.get_message(f"{short_id}  ").blocks))
     for view_name, text in lists.items():
         if (row.decision or "decisions" not in view_name) and not (row.declaration_due_at and view_name == "digest"):
@@ -75,13 +70,13 @@ async def list_outcome_views(
 async def assert_views_agree(ana: Actor, *short_ids: str, expected: str = "") -> None:
     """Assert that every view shows each poll's outcome label directly after its question.
 
-    The label of each poll without items must also contain `expected`.
+    The label of each poll must also contain `expected`.
     """
     world = ana.world
     await world.advance(seconds=10)
 
     def query(tx: UnitOfWork) -> list[tuple[EndedPoll, str]]:
-        rows = [closed.get_ended_poll(tx, poll_id) for poll_id in range(1, 7)]
+        rows = [closed.get_ended_poll(tx, poll_id) for poll_id in (1, 2)]
         return [
             (row, format_response(Reply.from_text(get_outcome(tx, row).label)))
             for row in rows
@@ -95,10 +90,9 @@ async def assert_views_agree(ana: Actor, *short_ids: str, expected: str = "") ->
         "page of decisions": format_outcomes((await run_query(ana, "decisions"))["items"]),
         "digest": await read_view(ana, "/digest show"),
     }
-    report = format_outcomes((await run_query(ana, "polls/{poll}", poll="P-3"))["items"], "title")
     for row, label in await world.read_db(query):
-        assert row.poll.item_count or expected in label
-        async for view_name, text in list_outcome_views(ana, row, lists, report):
+        assert expected in label
+        async for view_name, text in list_outcome_views(ana, row, lists):
             after = [rest.lstrip(".”|:✓✗!–· \n") for rest in text.split(row.poll.question)[1:]]
             assert any(rest.startswith(label) for rest in after), (
                 f"{row.poll.short_id}, {view_name}: no “{label}” in {text}"
@@ -113,10 +107,8 @@ async def test_all_views_show_the_same_outcome(world: World, preset: str) -> Non
     await publish_group(ana)
     assert preset == "majority" or await send_first_accepted(ana, f"/charter propose {preset}")
     for short_id, question in QUESTIONS.items():
-        parts = ' items:"1 Purpose | 2 Costs | 3 Review"' if short_id == "P-3" else ""
-        commands = ("/call",) if parts else ("/poll open", "/call")
         assert await send_first_accepted(
-            ana, *(f'{command} "{question}"{parts} closes:"in 30 days"' for command in commands)
+            ana, *(f'{command} "{question}" closes:"in 30 days"' for command in ("/poll open", "/call"))
         )
         agrees = await send_first_accepted(
             ben, *(f"/vote {short_id} {vote}" for vote in ("agree", "yes", "live", "5", "1"))
@@ -124,20 +116,17 @@ async def test_all_views_show_the_same_outcome(world: World, preset: str) -> Non
         assert agrees
         for actor in (cho, fay):
             assert await send_first_accepted(actor, agrees)
-    for short_id in OPPOSED:
-        assert await send_first_accepted(dan, f'/object {short_id} "Too dear"', f"/vote {short_id} no")
+    assert await send_first_accepted(dan, f'/object {OPPOSED} "Too dear"', f"/vote {OPPOSED} no")
     await world.advance(seconds=1)
     world.simulation.clock.advance_to(world.now + timedelta(days=30, hours=1))
-    await assert_views_agree(ana, *QUESTIONS, "P-3.1", "P-3.2")
+    await assert_views_agree(ana, *QUESTIONS)
 
-    for number in (1, 2):
-        await send_first_accepted(ana, f'/objection respond O-{number} "It is worth it" unchanged')
+    await send_first_accepted(ana, '/objection respond O-1 "It is worth it" unchanged')
     for short_id in QUESTIONS:
-        others = " = others" if short_id == "P-3" else ""
-        lines = [f'/outcome {short_id} "{level}{others}" "We weighed it" effect:adopted' for level in LEVELS]
+        lines = [f'/outcome {short_id} "{level}" "We weighed it" effect:adopted' for level in LEVELS]
         if not await send_first_accepted(ana, *lines) and not await send_first_accepted(fay, *lines):
             return
-    await assert_views_agree(ana, *QUESTIONS, "P-3.1", "P-3.2")
+    await assert_views_agree(ana, *QUESTIONS)
 
     for expected, actors, line in (
         ("(challenged)", [dan], '/decision challenge {} "Wrong"'),
@@ -146,5 +135,5 @@ async def test_all_views_show_the_same_outcome(world: World, preset: str) -> Non
         ("(under appeal)", [ben, cho], "/appeal support {}"),
         ("Overturned on appeal", [fay], '/appeal decide {} "set aside" "Section 3"'),
     ):
-        if any([await send_first_accepted(actor, line.format(short_id)) for short_id in OPPOSED for actor in actors]):
-            await assert_views_agree(ana, *OPPOSED, "P-3", expected=expected)
+        if any([await send_first_accepted(actor, line.format(OPPOSED)) for actor in actors]):
+            await assert_views_agree(ana, OPPOSED, expected=expected)

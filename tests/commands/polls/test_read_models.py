@@ -64,19 +64,6 @@ async def test_each_method_has_its_ballot_and_totals(
     assert [row["side"] for row in rows] == [*map(sides.get, totals)]
 
 
-@pytest.mark.parametrize(
-    ("arguments", "vote", "choices"),
-    [("method:score", "4", "0 1 2 3 4 5 interest"), ("method:consent", "agree", "agree stand-aside")],
-)
-async def test_ballot_paper_has_the_vote_on_each_item(world: World, arguments: str, vote: str, choices: str) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send(f'/poll open "Tea?" items:"Green | Black" {arguments}')
-    await ana.send(f"/vote P-1.2 {vote}")
-    paper = (await run_query(ana, "polls/{poll}", poll="P-1"))["ballot_paper"]
-    assert [choice["key"] for choice in paper["choices"]] == choices.split()
-    assert [(item["title"], item["choice"]) for item in paper["items"]] == [("Green", None), ("Black", vote)]
-
-
 async def test_time_has_its_figures_and_can_be_scheduled_until_it_begins(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send(f'/poll open "When?" {TIMES} closes:"in 3 days"')

@@ -10,8 +10,6 @@ from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.refusals import assert_refused
 
-OPEN_SCORED_POLL = '/poll "Grade the workshops" items:"Cables | Radio" method:score'
-
 
 async def test_outsider_is_asked_to_join_when_there_is_no_poll(world: World) -> None:
     await create_group(world)
@@ -75,26 +73,6 @@ async def test_former_facilitator_cannot_undo_the_hiding_of_an_option(world: Wor
     refused = await ben.click("Undo", expect="refusal")
     assert "by its author or a facilitator" in refused.text
     assert refused.error_code is ErrorCode.NOT_ALLOWED
-
-
-@pytest.mark.all_modules
-async def test_member_with_an_interest_in_every_item_gets_no_ballot(world: World) -> None:
-    ana, ben, *_ = await create_group(world)
-    await ana.send(f'{OPEN_SCORED_POLL} opens:"in 1 day"')
-    for item in ("P-1.1", "P-1.2"):
-        await ben.send(f'/disclose {item} interest "I proposed it."')
-    await world.advance(days=1)
-    await assert_refused(ben, "/vote P-1", "in which you have a conflict of interest")
-
-
-@pytest.mark.all_modules
-async def test_facilitator_cannot_enter_a_conflict_of_interest_for_a_member(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send('/member import "Kofi, civil society"')
-    await ana.send(OPEN_SCORED_POLL)
-    await assert_refused(
-        ana, '/vote P-1 "1=interest, 2=3" for:Kofi', "a conflict of interest on another member’s behalf"
-    )
 
 
 @pytest.mark.parametrize("has_rejoined", [False, True])

@@ -15,20 +15,20 @@ WITHDRAW = "/poll recuse P-1 withdraw:yes"
 
 
 @pytest.mark.postgres
-@pytest.mark.parametrize(("options", "target"), [("", "P-1"), ("votes:secret", "P-1"), ('items:"Tea | Cups"', "P-1.2")])
-async def test_member_returns_to_the_roll_without_their_earlier_vote(world: World, options: str, target: str) -> None:
+@pytest.mark.parametrize("options", ["", "votes:secret"])
+async def test_member_returns_to_the_roll_without_their_earlier_vote(world: World, options: str) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/member add @eve government")
     await ana.send(f'/poll "Adopt?" {options}')
-    await ben.send(f"/vote {target} yes")
-    await ben.send(f"/poll recuse {target} confirmed:yes")
-    assert "Withdraw recusal" in await read_reply(ben, f"/poll show {target}")
-    assert "Withdraw recusal" in await read_reply(ben, f'/disclose {target} interest "None" recuse:no')
-    await ben.send(f"/vote {target} no", expect="refusal")
+    await ben.send("/vote P-1 yes")
+    await ben.send("/poll recuse P-1 confirmed:yes")
+    assert "Withdraw recusal" in await read_reply(ben, "/poll show P-1")
+    assert "Withdraw recusal" in await read_reply(ben, '/disclose P-1 interest "None" recuse:no')
+    await ben.send("/vote P-1 no", expect="refusal")
     await ben.click("Withdraw recusal")
-    await ben.send(f"/poll recuse {target} withdraw:yes", expect="refusal")
-    assert "0 of 5" in await read_reply(ben, f"/poll show {target}")
-    await ben.send(f"/vote {target} no")
+    await ben.send("/poll recuse P-1 withdraw:yes", expect="refusal")
+    assert "0 of 5" in await read_reply(ben, "/poll show P-1")
+    await ben.send("/vote P-1 no")
     await world.advance(days=15)
     await assert_verified(world)
 
@@ -54,17 +54,16 @@ async def test_recusal_does_not_avoid_the_approval_of_a_first_choice(world: Worl
     assert (await read_memberships(world))["eve"].has_requested_move
 
 
-@pytest.mark.parametrize(("options", "target"), [("", "P-1"), ('items:"Tea | Cups"', "P-1.2")])
-async def test_first_choice_during_a_recusal_counts_afterwards(world: World, options: str, target: str) -> None:
+async def test_first_choice_during_a_recusal_counts_afterwards(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send("/member add @eve")
-    await ana.send(f'/poll "Adopt?" {options}')
+    await ana.send('/poll "Adopt?"')
     for line in (
-        f"/poll recuse {target} confirmed:yes",
+        "/poll recuse P-1 confirmed:yes",
         "/join technical community",
-        f"/poll recuse {target} withdraw:yes",
+        "/poll recuse P-1 withdraw:yes",
     ):
         await world.get_actor("eve").send(line)
-    await world.get_actor("eve").send(f"/vote {target} no")
-    assert "Technical community: 1 of 1" in await read_reply(ana, f"/poll show {target}")
+    await world.get_actor("eve").send("/vote P-1 no")
+    assert "Technical community: 1 of 1" in await read_reply(ana, "/poll show P-1")
     await assert_verified(world)

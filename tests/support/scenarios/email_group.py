@@ -9,13 +9,16 @@ from tests.support.web.site import Site, WebClient, WebPage
 GROUP_PATH = "/coastal-data-wg"
 PURPOSE = "We agree on how coastal sensors publish their data."
 REPORT = "Adopt the report on tide gauges?"
-REPORT_ITEMS = """Publish all readings within an hour.
+REPORT_TEXT = (
+    "Thirty-one gauges are old. " * 20
+    + """Publish all readings within an hour.
 Every gauge sends its readings to the open feed.
 
 Each harbour names one contact.
 Their name stands beside the readings.
 
 Old readings stay online for ten years."""
+)
 PEOPLE = {
     "Femi Ade": "government",
     "Luz Vega": "civil society",
@@ -51,7 +54,7 @@ async def add_group_activity(group: EmailGroup) -> None:
     """Have four members accept their invitations, and fill the group with typical work.
 
     Afterwards D-2 has been adopted following the call for comments P-2, and M-1 has minutes. P-4 is an open
-    call for comments, P-5 a multipart poll and P-6 a simple poll. M-2 is scheduled, and Luz has an action
+    call for comments, P-5 a poll with a long text and P-6 a simple poll. M-2 is scheduled, and Luz has an action
     item.
     """
     site, hana, members = group.site, group.hana, group.members
@@ -102,9 +105,7 @@ async def add_group_activity(group: EmailGroup) -> None:
         poll="P-3",
     )
     await group.create_entity("Public comment", "Open for comments", question="Which old tide gauges should stay?")
-    await group.create_entity(
-        "Vote", "Post poll", question=REPORT, text="Thirty-one gauges are old.", items=REPORT_ITEMS
-    )
+    await group.create_entity("Vote", "Post poll", question=REPORT, text=REPORT_TEXT)
     await group.create_entity("Vote", "Post poll", question="Meet in Mombasa in March?")
     await group.create_entity("Meeting", "Schedule meeting", when="tomorrow 14:00")
     site.mail_server.take_emails()

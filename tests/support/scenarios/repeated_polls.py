@@ -15,14 +15,13 @@ SETTINGS = {
     "proposals": [
         'method:vote threshold:2/3 quorum:all text:"See the draft." link:https://example.org/draft',
         "method:vote group_threshold:2/3 group_quorum:1/2 groups:2 binding:no votes:live",
-        'method:consent items:"Budget | Venue"',
+        "method:consent",
         "method:call-for-consensus quorum:2",
         "method:lazy-consensus binding:no",
         "method:rough-consensus",
         "method:fist threshold:3/4",
         'method:gradients options:"A | B | C | D | E | F | G | H" threshold:2/3',
         "method:houses threshold:2/3",
-        'method:score items:"Budget | Venue"',
     ],
     "options": [
         f"method:choice {_OPTIONS} threshold:2/3 votes:secret",
@@ -53,8 +52,7 @@ _COLUMNS = (
 def _read_settings(number: int, tx: UnitOfWork) -> dict[str, Any]:
     poll = polls.find_by_number(tx, 1, number)
     assert poll is not None, f"P-{number} was not posted"
-    items = [(item.item_number, item.question, item.text) for item in polls.list_poll_items(tx, poll.id)]
-    return {"items": items, **{name: getattr(poll, name) for name in _COLUMNS}}
+    return {name: getattr(poll, name) for name in _COLUMNS}
 
 
 async def read_settings(store: Store, number: int) -> dict[str, Any]:

@@ -77,10 +77,9 @@ def _render_pending_outcomes(ctx: Context) -> Iterator[InboxItem]:
     render_overview_without_arguments=show_outcome_overview,
 )
 def determine_outcome(ctx: Context, command: DetermineOutcome) -> Reply:
-    """Determine the outcome of a poll, or of all pending items if it is a multipart poll."""
+    """Determine the outcome of a poll."""
     poll = command.poll
-    determine = determining.determine_item_outcomes if poll.item_count else determining.determine_single_outcome
-    challenge_until = determine(ctx, command)
+    challenge_until = determining.determine_outcome(ctx, command)
     return Reply.from_text(cards.format_determination_confirmation(get_outcome(ctx.tx, poll).label, challenge_until))
 
 

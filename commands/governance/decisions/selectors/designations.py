@@ -18,7 +18,6 @@ from commands.governance.decisions.domain.outcomes import (
     find_designation_by_name,
     find_designation_exclusion_reason,
 )
-from commands.polls.domain import item_lists
 from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.selectors import adoption, determination
 from commands.polls.selectors.charter_limits import get_poll_policy
@@ -26,11 +25,8 @@ from commands.polls.selectors.public_calls import make_respond_buttons
 from commands.polls.views.consensus import format_adoption_limit, list_vote_buttons
 from commands.polls.views.determinations import format_consensus_level, get_lowercase_level_translations
 from storage.db.normalize import normalize_name
-from storage.decisions import decisions
 from storage.decisions.decisions import Decision
-from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 ADOPTED_MEANING = "adopted"
@@ -185,57 +181,3 @@ def _make_unknown_designation_error(raw: str, designations: Sequence[str]) -> Co
         outcomes=join_and(*map(format_consensus_level, designations)),
     )
     return invalid_argument_error("designation", text)
-
-
-def parse_item_outcomes(
-    ctx: Context, parent: Poll, raw: str, raw_meaning: str
-) -> list[tuple[DeterminedOutcome, list[Poll]]]:
-    """Group the pending items by their outcome, given as in `full consensus = others | consensus = 2, 12 to 15`.
-
-    Raises:
-        CommandError: An item has no outcome or two, or its votes contradict the outcome.
-    """
-    designations = list_consensus_designations(ctx.tx, parent)
-    by_number = {item.item_number: item for item in list_pending_items(ctx.tx, parent)}
-    chosen: dict[str, str] = {}
-    default = ""
-    for clause in filter(None, map(str.strip, raw.split("|"))):
-        name, _, raw_numbers = (text.strip() for text in clause.partition("="))
-        outcome = find_designation_by_name(name, designations)
-        if outcome is None:
-            raise _make_unknown_designation_error(name, designations)
-        if item_lists.refers_to_remaining_items(raw_numbers):
-            default = outcome
-            continue
-        try:
-            numbers = item_lists.parse_item_numbers(raw_numbers, [*by_number])
-        except item_lists.UnknownItemError as unknown:
-            raise invalid_argument_error(
-                "designation",
-                Text("Item {item} is not one of the items that still need an outcome.", item=unknown.args[0]),
-            ) from None
-        if duplicates := [number for number in numbers if number in chosen]:
-            raise invalid_argument_error(
-                "designation", Text("Item {item} is listed more than once.", item=duplicates[0])
-            )
-        chosen |= dict.fromkeys(numbers, outcome)
-    if missing := [number for number in by_number if number not in chosen and not default]:
-        items = join_and(*item_lists.format_item_ranges(missing, [*by_number]))
-        raise invalid_argument_error(
-            "designation", Text("The following items still need an outcome: {items}.", items=items)
-        )
-    by_outcome: dict[DeterminedOutcome, list[Poll]] = {}
-    for number, item in by_number.items():
-        declared = parse_outcome(ctx, item, chosen.get(number, default), raw_meaning)
-        by_outcome.setdefault(declared, []).append(item)
-    return sorted(by_outcome.items(), key=lambda pair: designations.index(pair[0].designation))
-
-
-def list_pending_items(tx: UnitOfWork, parent: Poll) -> list[Poll]:
-    """List the closed items of a multipart poll that have no outcome yet."""
-    decided_ids = {decision.poll_id for decision in decisions.list_for_poll_items(tx, parent.id)}
-    return [
-        item
-        for item in polls.list_poll_items(tx, parent.id)
-        if item.state == PollStatus.CLOSED and item.id not in decided_ids
-    ]

@@ -10,7 +10,7 @@ from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text, verbatim_text
-from bot.parse.tokenizer import parse_short_id_with_item
+from bot.parse.tokenizer import parse_short_id_number
 from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
 from commands.common.context import Context
 from commands.governance.decisions.schemas import DecisionListItem
@@ -51,9 +51,9 @@ def get_decision(ctx: Context, raw: str, *, is_key: bool) -> Decision:
     if is_key or is_job:
         decision = decisions.find_by_key(ctx.tx, raw)
     elif raw.strip()[:1] in "pP":
-        decision = decisions.find_by_poll_number(ctx.tx, ctx.group.id, *parse_short_id_with_item(raw, "p"))
+        decision = decisions.find_by_poll_number(ctx.tx, ctx.group.id, parse_short_id_number(raw, "p"))
     else:
-        decision = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_short_id_with_item(raw, "d"))
+        decision = decisions.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(raw, "d"))
     if decision is None or not (is_job or decision.group_id == ctx.group.id):
         raise not_found_error(
             Text("That decision was not found in this group.")
@@ -70,7 +70,7 @@ def search_decisions(
     state: DecisionStatus | None,
     search: str,
     limit: int,
-    after_poll_id: int | None = None,
+    before_number: int | None = None,
 ) -> list[EndedPoll]:
     """List the decisions that the caller may see and that contain the search words, newest first."""
     words = normalize_name(search)
@@ -80,7 +80,7 @@ def search_decisions(
         state or "",
         MAX_DECISIONS_SEARCHED if words else limit,
         ctx.visible_since,
-        after_poll_id,
+        before_number,
     )
     return [row for row in rows if row.decision and contains_words(_make_search_text(row.decision), words)][:limit]
 

@@ -13,13 +13,13 @@ from commands.polls.selectors.outcome import get_outcome
 from commands.polls.services.closing.announcing import announce_changed_outcome
 from storage import audit
 from storage.audit_kinds import DecisionAudit
-from storage.decisions import appeals, decisions
+from storage.decisions import appeals
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 
 
 def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:
-    """Mark a decision and its items as superseded by a later, adopted decision, and announce that."""
+    """Mark a decision as superseded by a later, adopted decision, and announce that."""
     if later.number <= decision.number:
         raise invalid_argument_error("by", Text("A decision can only be superseded by a later one."))
     if not get_outcome(ctx.tx, later.poll).is_adopted:
@@ -36,13 +36,9 @@ def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:
         )
         raise invalid_argument_error("by", text)
     seq = audit.log_event(ctx, DecisionAudit.SUPERSEDED, decision, {"by": later.short_id})
-    item_decisions = [
-        affected for affected in decisions.list_for_poll_items(ctx.tx, decision.poll_id) if affected.is_in_force
-    ]
-    for affected in (decision, *item_decisions):  # Items are superseded together with their parent.
-        affected.mark_changed(seq, ctx.now)
-        affected.state = DecisionStatus.SUPERSEDED
-        affected.replaced_by_id = later.id
+    decision.mark_changed(seq, ctx.now)
+    decision.state = DecisionStatus.SUPERSEDED
+    decision.replaced_by_id = later.id
     announce_changed_outcome(ctx, decision.poll)
     outbox.refresh_cards(ctx.tx, "poll card", decision.poll.key)
 

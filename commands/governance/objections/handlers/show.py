@@ -68,7 +68,7 @@ def _render_discussion(ctx: Context, poll: Poll, raised: list[Objection]) -> Ite
                     yield Footnote(Text("Objection"))
                 buttons = discussion.list_thread_buttons(objection, replies)
                 buttons += available_buttons.list_objection_buttons(ctx, objection)
-                yield from _render_objection(objection, supporters, buttons, show_item_number=poll.item_count > 0)
+                yield from _render_objection(objection, supporters, buttons)
             case PollEvent() as event:
                 yield Footnote(event.text)
             case vote:
@@ -89,11 +89,7 @@ def show_objection(ctx: Context, command: ShowObjection) -> Reply:
 
 
 def _render_objection(
-    objection: Objection,
-    supporters: Sequence[ObjectionSupporter],
-    buttons: Sequence[Button],
-    *,
-    show_item_number: bool = False,
+    objection: Objection, supporters: Sequence[ObjectionSupporter], buttons: Sequence[Button]
 ) -> Iterable[Block]:
     if objection.is_discussion:
         return discussion.render_comment(objection, buttons)
@@ -102,7 +98,7 @@ def _render_objection(
     if objection.is_public_comment:
         return public_comments.render_comment(objection, buttons)
     names = [supporter.participant.name for supporter in supporters if supporter.objection_id == objection.id]
-    return cards.render_objection(objection, names, buttons, show_item_number=show_item_number)
+    return cards.render_objection(objection, names, buttons)
 
 
 def _render_public_comment_details(ctx: Context, poll: Poll) -> RelatedDetails:
@@ -161,7 +157,7 @@ def show_comment_disposition(ctx: Context, command: ShowCommentDisposition) -> R
     tx = ctx.tx
     poll = command.poll
     limit = COMMENTS_PER_MESSAGE
-    page_comments = comments.list_ordered_by_poll_item(tx, poll.id, limit + 1, (command.page - 1) * limit)
+    page_comments = comments.list_oldest(tx, poll.id, limit + 1, (command.page - 1) * limit)
     counts = comments.count_comments(tx, poll.id)
     require_page_exists(command.page, page_comments)
     reply = public_comments.render_disposition(

@@ -11,7 +11,6 @@ from commands.polls.domain.differences import BoundedMatcher
 from storage.objections import comments
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.session import UnitOfWork
 
 MAX_COMMENTS_CREDITED_PER_CHANGE = 100
 """Maximum number of comments that are credited for the change to one item."""
@@ -22,20 +21,9 @@ def list_changes_since_comments(ctx: Context, poll: Poll) -> list[ItemChange] | 
     earlier = polls.find_by_id(ctx.tx, poll.previous_poll_id) if poll.previous_poll_id else None
     if earlier is None or not visibility.is_entity_visible(ctx, "poll", earlier):
         return None
-    before = _get_items_by_number(ctx.tx, earlier)
-    after = _get_items_by_number(ctx.tx, poll)
-    changes = []
-    for number in dict.fromkeys((*before, *after)):
-        old = before.get(number)
-        if passages := [*diff_lines(_get_full_text(old), _get_full_text(after.get(number)))]:
-            accepted = comments.list_accepted(ctx.tx, old.id, MAX_COMMENTS_CREDITED_PER_CHANGE) if old else ()
-            changes.append(ItemChange(number, passages, accepted))
-    return changes
-
-
-def _get_items_by_number(tx: UnitOfWork, poll: Poll) -> dict[str, Poll]:
-    """Return a poll's items by number. A poll without items is its own item, with the number ""."""
-    return {item.item_number: item for item in polls.list_poll_items(tx, poll.id)} if poll.item_count else {"": poll}
+    passages = [*diff_lines(_get_full_text(earlier), _get_full_text(poll))]
+    accepted = comments.list_accepted(ctx.tx, earlier.id, MAX_COMMENTS_CREDITED_PER_CHANGE)
+    return [ItemChange(passages, accepted)] if passages else []
 
 
 def _get_full_text(poll: Poll | None) -> str:

@@ -11,7 +11,7 @@ from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
-from bot.parse.tokenizer import parse_short_id_number, parse_short_id_with_item
+from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.views import cards
@@ -57,9 +57,8 @@ def _find_by_poll(ctx: Context, raw: str) -> Objection | None:
     Raises:
         CommandError: Several remain. The error offers them as choices.
     """
-    number, item_number = parse_short_id_with_item(raw, "p")
     caller = guests.find_caller_participant_number(ctx)
-    poll = polls.find_by_number(ctx.tx, ctx.group.id, number, item_number)
+    poll = polls.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(raw, "p"))
     raised = list_objections_and_comments(ctx.tx, poll) if poll else []
     matches = [objection for objection in raised if objection.state in UNRESOLVED_STATUSES]
     matches = [objection for objection in matches if objection.author_number == caller] or matches

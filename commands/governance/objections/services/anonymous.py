@@ -24,7 +24,6 @@ from commands.governance.objections.commands import (
     ResolveObjection,
     WithdrawObjection,
 )
-from commands.governance.objections.selectors.items import get_poll_item_by_number_or_title
 from commands.governance.objections.selectors.objections import find_author_participant_number
 from commands.polls.selectors import determination
 from commands.polls.selectors.own_vote import find_own_voter
@@ -128,16 +127,9 @@ def is_anonymous_submission(ctx: Context, command: RaiseObjection) -> bool:
     poll = command.poll
     if command.kind is not ObjectionKindChoice.OBJECTION or ctx.membership_or_none is None:
         return False
-    if command.attribution is not AuthorAttributionChoice.NAME or (poll.item_count and not command.item):
-        return command.attribution is not AuthorAttributionChoice.NAME
-    return (
-        find_anonymous_objection(
-            ctx,
-            get_poll_item_by_number_or_title(ctx, poll, command.item) if poll.item_count else poll,
-            ctx.membership.participant_number,
-        )
-        is not None
-    )
+    if command.attribution is not AuthorAttributionChoice.NAME:
+        return True
+    return find_anonymous_objection(ctx, poll, ctx.membership.participant_number) is not None
 
 
 def is_callers_anonymous_objection(

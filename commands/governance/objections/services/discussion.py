@@ -41,7 +41,7 @@ def post_comment(ctx: Context, poll: Poll, text: str, thread: Sequence[Objection
 
     Args:
         ctx: The context of a member.
-        poll: A poll or an item that accepts comments.
+        poll: A poll that accepts comments.
         text: The comment.
         thread: For a reply, the comments that it follows, oldest first.
     """

@@ -27,7 +27,7 @@ def hide_comment(ctx: Context, comment: Objection, reason: str) -> Hiding:
     )
     old_statuses = comments.list_identical_comment_statuses(ctx.tx, comment)
     comments.hide_identical_comments(ctx.tx, comment, ctx.membership.participant_number, seq)
-    outbox.refresh_cards(ctx.tx, "poll card", comment.poll.key.partition(".")[0])
+    outbox.refresh_cards(ctx.tx, "poll card", comment.poll.key)
     return Hiding(comment.key, seq, old_statuses)
 
 
@@ -41,7 +41,7 @@ def unhide_comment(ctx: Context, saved: Hiding) -> None:
     moderation.record_unhiding(
         ctx, ObjectionAudit.RESTORED, comment, author_number=comment.author_number, hiding_seq=saved.seq
     )
-    outbox.refresh_cards(tx, "poll card", comment.poll.key.partition(".")[0])
+    outbox.refresh_cards(tx, "poll card", comment.poll.key)
 
 
 def escalate_comment(ctx: Context, comment: Objection) -> None:

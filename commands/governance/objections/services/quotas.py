@@ -44,7 +44,7 @@ def require_below_unanswered_comment_limit(ctx: Context, poll: Poll, *, unconfir
     require_remaining_quota(
         ctx,
         UNANSWERED_COMMENT_QUOTA,
-        used=comments.count_unanswered(ctx.tx, poll.parent_id or poll.id, unconfirmed=unconfirmed),
+        used=comments.count_unanswered(ctx.tx, poll.id, unconfirmed=unconfirmed),
     )
 
 

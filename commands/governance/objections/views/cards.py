@@ -30,7 +30,6 @@ from commands.governance.objections.commands import (
     WithdrawObjection,
 )
 from commands.polls.commands.editing import EditPoll
-from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
 from commands.polls.domain.versions import Amendment, Passage
 from commands.polls.views import versions
 from commands.polls.views.consensus import list_vote_buttons, list_ways_forward
@@ -111,14 +110,9 @@ def make_objection_list_item(objection: Objection) -> ListItem:
     return ListItem(objection.short_id, title, STATUS_LABELS[objection.state], objection.raised_at)
 
 
-def render_objection(
-    objection: Objection, supporters: Sequence[str], buttons: Sequence[Button], *, show_item_number: bool
-) -> tuple[Block, ...]:
-    """Render an objection with its remedy, supporters, response, status and buttons.
-
-    `show_item_number` is for lists that mix objections to different items.
-    """
-    texts = [_format_statement(objection, objection.poll.item_number if show_item_number else "")]
+def render_objection(objection: Objection, supporters: Sequence[str], buttons: Sequence[Button]) -> tuple[Block, ...]:
+    """Render an objection with its remedy, supporters, response, status and buttons."""
+    texts = [_format_statement(objection)]
     if objection.remedy:
         texts.append(format_remedy(format_text_or_erased_placeholder(objection.remedy)))
     if supporters:
@@ -156,14 +150,12 @@ def format_remedy(remedy: LazyText) -> LazyText:
     return Text("Proposed solution: {amendment}", amendment=remedy)
 
 
-def _format_statement(objection: Objection, item_number: str) -> LazyText:
+def _format_statement(objection: Objection) -> LazyText:
     name = Bold(format_objection_author(objection))
     stakeholder = objection.stakeholder
     reason = format_text_or_erased_placeholder(objection.text)
     if objection.is_comment:
         return Text("{name} commented: {reason}", name=name, reason=reason)
-    if item_number:
-        return Text("{name} on item {item}: {reason}", name=name, item=item_number, reason=reason)
     if not stakeholder:
         return Text("{name}: {reason}", name=name, reason=reason)
     return Text("{name} ({stakeholder}): {reason}", name=name, stakeholder=StakeholderName(stakeholder), reason=reason)
@@ -190,16 +182,9 @@ def make_objection_menu(objections: Sequence[Objection]) -> Select:
 
 
 def format_objection_label(objection: Objection) -> LazyText:
-    """Format an objection's item number, author and text as a menu label."""
+    """Format an objection's author and text as a menu label."""
     if objection.is_removed:
         return Text("This comment has been deleted or hidden.")
-    if item_number := objection.poll.item_number:
-        return Text(
-            "Item {item}, {name}: {reason}",
-            item=item_number,
-            name=format_objection_author(objection),
-            reason=format_text_or_erased_placeholder(objection.text),
-        )
     return Text(
         "{name}: {reason}",
         name=format_objection_author(objection),
@@ -253,27 +238,6 @@ def _format_response_deadline(poll: Poll) -> Text:
     if poll.is_draft or poll.ended_at:
         return Text("Please respond")
     return Text("Respond by {closes}", closes=ShortDateTime(poll.closes_at))
-
-
-def render_multipart_poll_response_request(parent: Poll, count: int) -> InboxItem:
-    """Render a single inbox item for several unanswered objections to the items of one poll."""
-    show = button_for(
-        Text("View objections"), partial(ShowPoll, poll=parent, section=PollSectionChoice.OBJECTIONS), parent.group_id
-    )
-    return InboxItem(
-        verbatim_text(parent.question),
-        (show,),
-        lead=_format_response_deadline(parent),
-        subject_lead=Text("Respond to objections"),
-        news=Plural("{n} objection is awaiting a response.", "{n} objections are awaiting a response.", n=count),
-        open_button=show,
-        key=f"{parent.key} objections",
-        group_id=parent.group_id,
-        version=make_version(count),
-        due_at=parent.closes_at,
-        policy=policies.OBJECTION,
-        short_id=parent.short_id,
-    )
 
 
 def render_response_request(objection: Objection) -> InboxItem:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Block, Heading, Paragraph
-from bot.i18n import Bold, LazyText, Text, TextArg
+from bot.i18n import LazyText, Text, TextArg
 from bot.rendering.phrases import format_text_or_erased_placeholder, join_lines
 from commands.governance.objections.domain import ItemChange
 from commands.polls.views.labels import format_objection_author
@@ -26,8 +26,6 @@ def render_changes_since_comments(changes: list[ItemChange]) -> list[Block]:
 
 def _format_item_change(change: ItemChange) -> LazyText:
     lines: list[TextArg] = []
-    if change.item_number:
-        lines.append(Bold(Text("Item {item}", item=change.item_number)))
     for old, new in change.passages:
         if old:
             lines.append(Text("Previous text: {text}", text=old))

@@ -37,8 +37,6 @@ def format_comment(comment: Objection) -> LazyText:
     if comment.state == ObjectionStatus.WITHDRAWN:
         return Text("This comment has been deleted.")
     name: LazyText = Text("{name}", name=Bold(format_participant(comment.author)))
-    if comment.poll.item_number:
-        name = Text("{name} on item {item}", name=name, item=comment.poll.item_number)
     text = format_text_or_erased_placeholder(comment.text)
     if comment.edited_at:
         text = Text("{text} (edited)", text=text)

@@ -65,10 +65,8 @@ def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block
 
 
 def format_comment(comment: Objection) -> LazyText:
-    """Format a comment with its author, item number, organisation and opinion."""
+    """Format a comment with its author, organisation and opinion."""
     name: LazyText = Text("{name}", name=Bold(format_objection_author(comment)))
-    if comment.poll.item_number:
-        name = Text("{name} on item {item}", name=name, item=comment.poll.item_number)
     if comment.organization:
         organization = with_badge(comment.organization, Text("unverified"))
         name = Text("{name}, {organisation}", name=name, organisation=organization)
@@ -121,11 +119,8 @@ def render_disposition_button(poll: Poll, page: int = 1) -> Block:
     return ButtonRow((button_for(label, partial(ShowCommentDisposition, poll=poll, page=page), poll.group_id),))
 
 
-def make_disposition_row(comment: Objection) -> tuple[LazyText, LazyText, LazyText]:
-    """Return a row of the disposition of comments: the question, the comment and the response."""
-    asked = verbatim_text(comment.poll.question)
-    if comment.poll.item_number:
-        asked = Text("{number} {title}", number=comment.poll.item_number, title=comment.poll.question)
+def make_disposition_row(comment: Objection) -> tuple[LazyText, LazyText]:
+    """Return a row of the disposition of comments: the comment and the response."""
     disposition: LazyText = Text("No response yet.")
     if comment.state == ObjectionStatus.RESPONSE_WITHHELD:
         disposition = Text("The response will be published once all comments have been addressed.")
@@ -135,7 +130,7 @@ def make_disposition_row(comment: Objection) -> tuple[LazyText, LazyText, LazyTe
             Text("The text will be changed.") if changes else Text("The text will not be changed."),
             format_text_or_erased_placeholder(comment.response),
         )
-    return asked, format_comment(comment), disposition
+    return format_comment(comment), disposition
 
 
 # Inbox items
@@ -220,6 +215,5 @@ def render_disposition(poll: Poll, counts: CommentCounts, accepted_count: int, s
     if shown:
         responses = format_comment_response_counts(counts.answered_count, accepted_count, counts.unanswered_count)
         summary.append(with_label(Text("Responses:"), responses))
-    first_column = 0 if poll.item_count else 1  # Without items, every row would start with the same question.
-    rows = [join_lines(*make_disposition_row(comment)[first_column:]) for comment in shown]
+    rows = [join_lines(*make_disposition_row(comment)) for comment in shown]
     return Reply.from_parts(Heading(COMMENT_DISPOSITION_PAGE_TITLE), join_lines(*summary), rows)

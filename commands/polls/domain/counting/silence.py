@@ -59,6 +59,6 @@ def add_reach(row: ResultRow, unnotified: Sequence[UnnotifiedVoter], *, is_secre
         voter
         for voter in unnotified
         if row.stakeholder_name in (None, voter.stakeholder_name) and (is_secret or not voter.has_voted)
-    ][:total]  # Objecting to an item is turnout in its multipart poll, without a ballot there.
+    ]
     pending = sum(voter.is_pending for voter in voters)
     return replace(row, reach=Reach(total - len(voters), pending, len(voters) - pending))

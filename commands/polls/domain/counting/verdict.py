@@ -412,7 +412,7 @@ def _make_groups_verdict(
         count.make_verdict(ResultReason.GROUPS_AGAINST),
         failing_group_names=tuple(row.stakeholder_name for row in against if row.stakeholder_name),
         failing_group_count=len(against),
-        group_or_item_count=tested_count,
+        tested_group_count=tested_count,
         is_group_threshold_majority=by_majority,
     )
 

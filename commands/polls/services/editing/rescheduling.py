@@ -22,7 +22,7 @@ from commands.polls.services.notices import notify_proposer
 from commands.polls.services.opening.validation import check_schedule
 from storage.account import change_notices
 from storage.audit_kinds import PollAudit
-from storage.polls import poll_items, polls
+from storage.polls import polls
 from storage.polls.polls import Poll
 
 
@@ -58,7 +58,6 @@ def move_scheduled_poll(
     """Give a scheduled poll new times, and return the sequence number of the audit entry."""
     poll.opens_at = opens_at
     poll.closes_at = closes_at
-    poll_items.copy_parent_state_to_items(ctx.tx, poll.id)
     OPEN_POLL_JOB.cancel(ctx.tx, poll)
     OPEN_POLL_JOB.schedule(ctx.tx, poll, opens_at)
     facts = {"opens": format_timestamp(opens_at), "closes": format_timestamp(closes_at), **extra_facts}

@@ -24,7 +24,7 @@ from storage.charters.charters import PollCharter
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
-from storage.polls import poll_items, poll_series
+from storage.polls import poll_series
 from storage.polls.polls import Poll
 from storage.polls.states import PollChangeKind, PollStatus
 
@@ -93,7 +93,6 @@ def _cancel_scheduled(ctx: Context, poll: Poll, audit_kind: PollAudit, kind: Pol
     """Cancel a scheduled poll, and return the sequence number of the audit entry."""
     poll.state = PollStatus.CANCELLED
     poll.ended_at = ctx.now
-    poll_items.end_items(ctx.tx, poll.id, PollStatus.CANCELLED, ctx.now)
     return log_poll_event(ctx, poll, audit_kind, None, {"cause": kind.value}, change=kind)
 
 

@@ -12,7 +12,7 @@ from commands.polls import permissions
 from commands.polls.commands.voting import CastVote
 from commands.polls.domain.votes import BallotPaper, VoteEntered, VoteReceipt
 from commands.polls.selectors.forecasts import get_vote_policy
-from commands.polls.services.voting import admission, ballot_box, item_votes, parsing
+from commands.polls.services.voting import admission, ballot_box, parsing
 from storage.account import delivery_log, linking
 from storage.polls import exclusions, voters
 from storage.polls.polls import Poll
@@ -29,19 +29,15 @@ def enter_vote(ctx: Context, command: CastVote, member: PersonRef) -> VoteReceip
     voter = require_can_enter_vote(ctx, command.poll, member)
     assert member.person_id is not None, "they are on the roll"
     paper = BallotPaper(command.poll, voter, entered_by_number=ctx.membership.participant_number)
-    if paper.poll.item_count:
-        choice = item_votes.enter_votes(ctx, paper, command)
-    else:
-        vote = parsing.parse_vote(ctx, paper.poll, paper.voter, command)
-        parsing.require_reason(paper.poll, vote)
-        ballot_box.record_vote(ctx, paper, vote)
-        choice = vote.choice
+    vote = parsing.parse_vote(ctx, paper.poll, paper.voter, command)
+    parsing.require_reason(paper.poll, vote)
+    ballot_box.record_vote(ctx, paper, vote)
     delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     policy = get_vote_policy(paper.poll)
     planned = forecast.make_forecast(
         ctx, [member.person_id], policy.with_speed(Speed.AT_ONCE), deadline=paper.poll.closes_at, is_repeat=True
     )
-    return VoteReceipt(paper.poll, paper.voter, VoteEntered(member.name, choice, planned))
+    return VoteReceipt(paper.poll, paper.voter, VoteEntered(member.name, vote.choice, planned))
 
 
 def require_can_enter_vote(ctx: Context, poll: Poll, member: PersonRef) -> Voter:

@@ -17,12 +17,7 @@ from storage.polls.states import PollStatus
 
 
 def remove_caller_vote(ctx: Context, poll: Poll) -> None:
-    """Withdraw the caller's vote, without emitting `VoteChanged`.
-
-    Args:
-        ctx: The voter's context.
-        poll: An open poll or item. The caller must be on the roll.
-    """
+    """Withdraw the caller's vote in an open poll, without emitting `VoteChanged`."""
     voter = find_own_voter(ctx, poll)
     assert voter is not None, "the caller has voted"
     remove_vote(ctx, poll, voter, BallotAudit.WITHDRAWN)
@@ -46,7 +41,7 @@ def withdraw_objection_vote(ctx: Context, poll_key: str) -> tuple[Button, ...]:
 
     Args:
         ctx: The objector's context.
-        poll_key: The key of the poll or item.
+        poll_key: The key of the poll.
 
     Returns:
         Buttons for voting again. Empty if the poll is not open, or the caller cannot vote or has cast another vote.

@@ -131,13 +131,11 @@ async def test_field_cleared_in_modal_is_removed(simulation: Simulation, ana: Me
 
 
 async def test_free_text_options_have_suggestions(ana: Member) -> None:
-    await ana.run_line('call "Adopt?" items:"Scope | Budget"')
     for name, option, text, expected in (
         ("setup", "zone", "nairo", "Africa/Nairobi"),
         ("poll open", "threshold", "2/", "2/3"),
         ("rotation create", "role", "", "facilitator"),
         ("help", "topic", "rota", "rotation"),
-        ("object", "item", "bud", "2"),
     ):
         assert (await ana.autocomplete(name, option, text))[0]["value"] == expected
 

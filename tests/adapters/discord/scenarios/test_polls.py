@@ -8,7 +8,7 @@ import discord
 import pytest
 import simcord
 
-from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
+from tests.adapters.discord.simulation import Member, Simulation
 from tests.adapters.discord.users import get_select, get_text
 from tests.support.chat.cards import read_turnout
 
@@ -46,29 +46,6 @@ async def test_group_can_be_created_joined_and_polled(simulation: Simulation) ->
     objected = await ana.run_line("object poll:P-1")
     assert "Objection posted:" in (await ana.submit_modal(objected, text="Tuesdays are for coffee.")).text
     assert simulation.has_message("Ana has objected.")
-
-
-async def test_score_poll_has_paginated_modal_with_select_per_item(simulation: Simulation, ana: Member) -> None:
-    def list_labels(modal: SimulatedResponse) -> list[str]:
-        return [component["label"] for component in modal.data["components"]]
-
-    parts = " | ".join(f"Workshop {n}" for n in range(1, 28))
-    await ana.run_line(f'poll open question:"Which workshops?" method:score items:"{parts}"')
-    card = (await ana.click("Read and vote", simulation.get_message("27 items"))).data
-    modal = await ana.click("Enter scores", card)
-    assert list_labels(modal) == [f"{n} Workshop {n}" for n in range(1, 6)]
-    assert "0 points" in str(modal.data["components"][0])
-    said = await ana.submit_modal(modal, **{"choice 1": "1=0", "choice 2": "2=5", "choice 5": "5=interest"})
-    assert "**0 points**: item 1" in said.text
-    assert list_labels(await ana.click("Enter scores", card))[0] == "3 Workshop 3", "the first without a grade"
-    assert list_labels(await ana.click("Next", said.data))[:3] == [
-        "3 Workshop 3",
-        "4 Workshop 4",
-        "6 Workshop 6",
-    ]
-    last = await ana.select_options("27", on=said.data)
-    said = await ana.submit_modal(last, **{"choice 27": "27=3"})
-    assert "23 items still need your vote" in said.text
 
 
 async def test_multiple_options_can_be_checked_in_modal(simulation: Simulation, ana: Member) -> None:

@@ -67,16 +67,6 @@ async def test_secret_ballot_is_counted_but_not_returned(client: ApiClient) -> N
     assert (voted["own_vote"]["ballot"], voted["turnout"]["voted"]) == (None, 1)
 
 
-async def test_item_of_multipart_poll_takes_its_own_vote(client: ApiClient) -> None:
-    await client.post("polls", {"question": "Adopt?", "items": "Purpose | Scope"})
-    for poll, choice in (("P-1", "yes"), ("P-1.2", "no")):
-        await client.post(f"polls/{poll}/votes", {"ballot": {"type": "choice", "choice": choice}})
-    assert [item["choice"] for item in (await client.get("polls/P-1"))["ballot_paper"]["items"]] == [
-        "yes",
-        "no",
-    ]
-
-
 async def test_unsuitable_or_outdated_vote_is_refused(client: ApiClient) -> None:
     poll = await client.post("polls", {"question": "Tea?", "method": "ranked", "options": TEAS})
     rankings: list[list[list[str]]] = [[], [[]], [["#9"]], [["#1>#2"]], [["none"]]]

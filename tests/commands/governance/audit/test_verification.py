@@ -406,7 +406,7 @@ async def test_text_digests_do_not_depend_on_an_erased_name(world: World) -> Non
         assert poll is not None
         assert "ben" not in poll.question
         unopened = base.copy_row(poll, text_versions=TextVersions())
-        assert compute_text_versions(tx, unopened, keeps_votes=False) == {poll.id: poll.text_versions}
+        assert compute_text_versions(unopened, keeps_votes=False) == poll.text_versions
 
     await world.read_db(compare_digests)
 

@@ -256,15 +256,6 @@ async def test_ballot_keeps_the_capacity_that_held_when_it_was_cast(world: World
     assert "ben (Personal capacity)" in (await ana.send("/poll P-1")).text
 
 
-async def test_capacity_for_a_multipart_poll_applies_to_its_items(world: World) -> None:
-    ana, ben, *_ = await open_poll_with_all_questions(world)
-    await ana.send('/poll "Adopt the report?" items:"Purpose | Fees" closes:"in 3 days"')
-    assert "Enter it for P-2." in (await ben.send("/disclose P-2.1 capacity instructed", expect="refusal")).text
-    await send_batch(world, ((ben, "/disclose P-2 capacity instructed"), (ben, "/vote P-2 yes")))
-    await world.advance(days=14)
-    assert "ben (Under instruction)" in (await ana.send("/poll P-2.1 section:votes")).text
-
-
 async def test_secret_ballot_has_no_capacity(world: World) -> None:
     ana, ben, *_ = await open_poll_with_all_questions(world)
     await ana.send('/poll "Move the office?" secret')

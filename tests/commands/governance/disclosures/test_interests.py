@@ -95,48 +95,13 @@ async def test_one_form_declares_an_interest_and_recuses(world: World) -> None:
 
 # Scoring
 
-OPEN_SCORED_POLL = '/poll "Grade the workshops" items:"Cables | Radio" method:score'
-
-
-async def test_member_cannot_score_an_item_in_which_they_have_an_interest(world: World) -> None:
-    ana, ben, cleo, _ = await create_group(world)
-    await ana.send(OPEN_SCORED_POLL)
-    await ben.send("/vote P-1 1=3, 2=5")
-    await cleo.send("/vote P-1 1=2, 2=1")
-    form = await ben.open_form('/disclose P-1.2 interest "I proposed it."')
-    assert (
-        "You cannot score a proposal in which you have a conflict of interest"
-        in (await ben.submit_form(form, **{"+recuse": ""}, expect="refusal")).text
-    )
-    await ben.send('/disclose P-1.2 interest "I proposed it." recuse:yes')
-    assert "You are not eligible to vote on item 2." in (await ben.send("/vote P-1 2=5", expect="refusal")).text
-    await ben.send("/vote P-1.2 5", expect="refusal")
-    await world.advance(days=7)
-    assert "1 Cables: Average score: 2.5\n2 Radio: Average score: 1.0" in (await ana.send("/poll P-1")).text
-
 
 async def test_empty_score_form_casts_no_ballot(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send(OPEN_SCORED_POLL)
+    await ana.send('/poll "Grade the workshops" Cables, Radio method:score')
     form = await ben.open_form("/vote P-1")
     await ben.submit_form(form, **{field.name: "" for field in form.fields}, expect="refusal")
     assert "ballot.cast" not in await list_audit_kinds(world)
-
-
-async def test_interest_declared_before_opening_prevents_scoring(world: World) -> None:
-    ana, ben, cleo, _ = await create_group(world)
-    await ana.send(f'{OPEN_SCORED_POLL} opens:"in 1 day"')
-    await ben.send('/disclose P-1.2 interest "I proposed it."')
-    await cleo.send('/disclose P-1 interest "I proposed both."')
-    await world.advance(days=1)
-    for actor, line in ((ben, "/vote P-1.2 5"), (cleo, "/vote P-1 5"), (cleo, "/vote P-1.1 5")):
-        assert (
-            "You cannot score a proposal in which you have a conflict of interest"
-            in (await actor.send(line, expect="refusal")).text
-        )
-    await ben.send("/vote P-1 5")
-    await world.advance(days=8)
-    assert "2 Radio: No result" in (await ana.send("/poll P-1")).text
 
 
 # Neutrality

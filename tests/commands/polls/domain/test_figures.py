@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from fractions import Fraction
 
 import pytest
 
@@ -14,7 +13,6 @@ from bot.domain.polls.results import Reach, ResultRow
 from bot.domain.polls.thresholds import MAJORITY, Threshold
 from bot.domain.polls.verdict import ResultReason, Verdict
 from commands.polls.domain import disclosure
-from commands.polls.domain.counting.item_results import ScoreTotal, make_score_total, summarize_item_results
 from commands.polls.domain.counting.quorum import calculate_default_reduced_quorum
 from commands.polls.domain.counting.silence import UnnotifiedVoter, add_reach, withhold_decision
 from commands.polls.domain.counting.verdict import count_poll
@@ -93,27 +91,6 @@ def test_uncontested_candidate_needs_more_approvals_than_refusals() -> None:
         option_totals=(("#2", 3), ("#1", 2)),
         winner_count=1,
     )
-
-
-@pytest.mark.parametrize("passed", range(4))
-def test_multipart_result_counts_its_items(passed: int) -> None:
-    results = [count_motion(VOTE, 2, 1)] * passed + [count_motion(VOTE, 1, 2)] * (3 - passed)
-    summary = summarize_item_results(
-        VotingMethod.VOTE, make_roll(a=3, b=0), {"a": 3}, dict(zip("123", results, strict=True)), OPTIONS
-    )
-    bare = make_bare_verdict(ResultReason.ITEMS_COUNTED_SEPARATELY, 3)
-    assert summary.verdict == replace(bare, in_favor_count=passed, against_count=3 - passed, group_or_item_count=3)
-    assert summary.has_passed is bool(passed)
-    assert (summary.overall_row, *summary.stakeholder_rows) == (
-        ResultRow(None, 3, 3, 3),
-        ResultRow("a", 3, 3, 3),
-        ResultRow("b", 0, 0, 0),
-    )
-
-
-def test_average_score_includes_zeros_but_not_abstentions() -> None:
-    total = make_score_total("#1=5", 2) + make_score_total("none") + make_score_total("abstain")
-    assert (total.average, total.rounded_average, ScoreTotal().average) == (Fraction(10, 3), 3.3, Fraction(0))
 
 
 def test_hum_is_divided_into_thirds() -> None:

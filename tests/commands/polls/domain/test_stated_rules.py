@@ -44,5 +44,5 @@ def test_every_group_is_required_only_if_a_silent_one_defeats_the_poll(threshold
     rules = PollRules.from_json({"method": "vote", "threshold": threshold, "group_threshold": group_threshold})
     has_passed = count_poll(rules, (), ROLL, [BallotCount("government", "yes", 6)]).has_passed
     expected = "each stakeholder group that votes" if has_passed else "every stakeholder group"
-    for sentences in (summarize_decision_rule(rules, ROLL, 0, is_multipart=False), describe_decision_rule(rules)):
+    for sentences in (summarize_decision_rule(rules, ROLL, 0), describe_decision_rule(rules)):
         assert expected in format_plain_text(join_sentences(*sentences), UserLocale())
