@@ -21,7 +21,9 @@ from bot.contracts.interactions import Request, RequestSource
 from bot.engine.queries import run_queries
 from bot.errors import CommandError
 from bot.i18n import catalog
+from storage.account import linking
 from storage.groups import groups
+from storage.members import memberships
 
 if TYPE_CHECKING:
     from fastapi import FastAPI
@@ -73,8 +75,9 @@ def _find_officer_request(tx: UnitOfWork) -> Request | None:
     if group_id is None:
         return None
     channel = ChannelRef(WEB_PLATFORM, "", f"{GROUP_ID_LINK_PREFIX}{group_id}")
-    for _name, account in tx.list_facilitator_accounts(group_id):
-        return Request("", account, channel, RequestSource.PAGE, arguments={"poll": "P-1"})
+    for member in memberships.list_facilitators(tx, group_id):
+        for account in linking.list_accounts(tx, member.person_id):
+            return Request("", account, channel, RequestSource.PAGE, arguments={"poll": "P-1"})
     return None
 
 

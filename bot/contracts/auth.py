@@ -30,8 +30,6 @@ class AuthLevel(IntEnum):
     LINK = auto()
     """A link or a reply that proves possession of one email, without a session."""
     SESSION = auto()
-    """A session from a link in the member's own mailbox. That email may have been forwarded."""
-    SESSION_WITH_CHANGE_NOTICE = auto()
-    """The same, after the member has been emailed about a change that was made in it."""
+    """A session from single sign-on, or from a link in the member's own mailbox, which may have been forwarded."""
     VERIFIED = auto()
     """The member's chat account, or a session from an email or code whose only purpose was to sign in."""

@@ -53,6 +53,8 @@ class MemberState(StrEnum):
     """Only a mention in the group's channel works."""
     INVITED = "invited"
     """They have not accepted their invitation yet."""
+    INVITATION_PENDING = "invitation_pending"
+    """They are invited, but their invitation waits for a later batch."""
     OFF = "off"
     """They have stopped all messages."""
     UNREACHABLE = "unreachable"
@@ -61,7 +63,12 @@ class MemberState(StrEnum):
     @property
     def is_notified(self) -> bool:
         """Whether notifications reach a member in this state."""
-        return self not in (MemberState.OFF, MemberState.UNREACHABLE)
+        return self in (MemberState.DIRECT, MemberState.MENTION, MemberState.INVITED)
+
+    @property
+    def is_invited(self) -> bool:
+        """Whether a member in this state is shown as invited."""
+        return self in (MemberState.INVITED, MemberState.INVITATION_PENDING)
 
 
 @frozen

@@ -119,12 +119,24 @@ class CommandContext(Generic[T]):
 
     @property
     def auth_level(self) -> AuthLevel:
-        """How the caller was authenticated. An account that a coordinator issued never exceeds `DELEGATED`."""
+        """How the caller was authenticated. An account that a coordinator issued never exceeds `DELEGATED`.
+
+        No account is `VERIFIED` while a change of its address can be reversed. Otherwise the holder of a forwarded
+        email could move it to their own mailbox, and sign in from there.
+        """
         level = self.request.platform_info.auth_level
         account = self.request.actor
         if isinstance(account, AccountRef) and account.is_email_account and self.tx.is_account_delegated(account):
             return min(level, AuthLevel.DELEGATED)
-        return level
+        return AuthLevel.SESSION if level is AuthLevel.VERIFIED and self.email_reversible_until else level
+
+    @property
+    def email_reversible_until(self) -> datetime | None:
+        """Until when the latest change of the caller's email address can be reversed, or None if it cannot."""
+        account = self.request.actor
+        if not isinstance(account, AccountRef) or not account.is_email_account:
+            return None
+        return self.tx.find_email_revert_deadline(account, self.now)
 
     @property
     def is_coordinator(self) -> bool:

@@ -42,11 +42,12 @@ def find_by_key(session: Session, key: str) -> EmailChange | None:
     return session.exec(select(EmailChange).where(EmailChange.key == key)).first()
 
 
-def find_latest_reversible_change_time(session: Session, account: AccountRef, now: datetime) -> datetime | None:
-    """Return the time of the account's latest change, if it can still be reversed."""
-    query = select(EmailChange).where(EmailChange.account == account)
-    latest = session.exec(query.order_by(col(EmailChange.id).desc()).limit(1)).first()
-    return latest.changed_at if latest and now < latest.expires_at else None
+def find_revert_deadline(session: Session, account: AccountRef, now: datetime) -> datetime | None:
+    """Return until when the account's latest change can be reversed, or None if it no longer can."""
+    query = select(EmailChange).where(EmailChange.account == account).order_by(col(EmailChange.id).desc()).limit(1)
+    # A list asks again for each of its items.
+    latest = session.read_once((EmailChange, account), lambda: session.exec(query).first())
+    return latest.expires_at if latest and now < latest.expires_at else None
 
 
 def delete_this_and_later_changes(session: Session, account: AccountRef, first_id: int) -> None:

@@ -73,6 +73,11 @@ class LinkClaims(UserClaims):
     """The path and query of the page that the visitor asked for before signing in. Empty for the inbox."""
     group_creation: GroupCreationGrant | None = None
 
+    @property
+    def proves_address(self) -> bool:
+        """Whether it was sent to sign in or to confirm an address. Even a session must then submit its page."""
+        return self.is_verified_sign_in or bool(self.unconfirmed_email)
+
 
 class OpenedLink(NamedTuple):
     """What a page remembers of the `LinkClaims` that opened it."""
@@ -123,9 +128,7 @@ class SessionClaims(UserClaims):
     @property
     def auth_level(self) -> AuthLevel:
         """The authentication level of the session's requests."""
-        if self.is_verified_sign_in:
-            return AuthLevel.VERIFIED
-        return AuthLevel.SESSION if self.needs_email_after_first_change else AuthLevel.SESSION_WITH_CHANGE_NOTICE
+        return AuthLevel.VERIFIED if self.is_verified_sign_in else AuthLevel.SESSION
 
 
 @frozen

@@ -1,8 +1,8 @@
 """Restrictions on what a personal link can do, because emails get forwarded.
 
 The first form submitted through a link signs that browser in. From then on, the link gives access only to
-the entities that it was sent for. Merely opening a link changes nothing, because email scanners open links
-but do not submit forms.
+the entities that it was sent for. Opening a link uses it up only in its owner's session, because email scanners
+open links too.
 """
 
 from __future__ import annotations
@@ -104,11 +104,11 @@ class LinkScopeGuard(Generic[T]):
         )
 
     async def is_link_used(self, page: PageClaims) -> bool:
-        """Return whether a form has been submitted through the page's link."""
+        """Return whether the page's link has been used up."""
         return page.link is not None and bool(await self._vault.get_all(_make_namespace(page.link)))
 
     async def record_link_use(self, page: PageClaims) -> None:
-        """Record the first form submission through the page's link. Do nothing if no link opened the page.
+        """Record the first use of the page's link. Do nothing if no link opened the page.
 
         The record is kept until the link expires or the account is erased.
         """

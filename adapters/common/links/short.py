@@ -1,4 +1,8 @@
-"""Short links, which look less suspicious than signed ones to a recipient who does not know Convenor."""
+"""Codes that stand for a personal link's token, which is then kept in the vault.
+
+A short link looks less suspicious than a signed one to a recipient who does not know Convenor. The key of an opened
+link keeps the token out of a signed-in reader's address bar.
+"""
 
 from __future__ import annotations
 
@@ -7,6 +11,7 @@ from datetime import datetime
 from hashlib import sha256
 from typing import Final
 
+from adapters.common.links.claims import OpenedLink
 from bot.addresses import AccountRef
 from bot.ports.vault import EXPIRING_NAMESPACE_PREFIX, Vault
 from bot.system import generate_key
@@ -37,7 +42,19 @@ async def expand_short_link(vault: Vault, token: str) -> str:
     return tokens[index] if index < len(tokens) else token
 
 
-def _make_namespace(code: str) -> str:
+async def save_opened_link(vault: Vault, account: AccountRef, token: str, link: OpenedLink) -> str:
+    """Store a link's token for the account that has opened it, and return a key that is useless to anybody else."""
+    key = f"{link.token_hash}-{link.expires_on:%Y%m%d}"
+    await vault.put(_make_namespace(key, "opened link"), str(account), token)
+    return key
+
+
+async def find_opened_link(vault: Vault, account: AccountRef, key: str) -> str | None:
+    """Return the token that `save_opened_link` has stored for this account, or None."""
+    return await vault.get(_make_namespace(key, "opened link"), str(account))
+
+
+def _make_namespace(code: str, kind: str = "short link") -> str:
     day = code.partition("-")[2]
-    namespace = f"short link {sha256(code.encode()).hexdigest()}"
+    namespace = f"{kind} {sha256(code.encode()).hexdigest()}"
     return f"{EXPIRING_NAMESPACE_PREFIX}{day} {namespace}" if day.isdecimal() else namespace

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from html.parser import HTMLParser
 from itertools import takewhile
 from typing import Final
+from urllib.parse import unquote
 
 import quotequail
 
@@ -35,6 +36,8 @@ _DEVICE_SIGNATURE: Final = re.compile(
     r".{0,25}(?:phone|ipad|android|galaxy|outlook|mobile|(?-i:Mail\b)).{0,80}"
 )
 """Matches the line that a phone appends, which need not be in the group's language."""
+_PERSONAL_LINK: Final = re.compile(r"/in/(?:[a-z2-7]{26}\b|WyJ?[\w-]{10}|\.eJ)")
+"""The beginning of a short code, or of a signed token, which is a JSON list in base64 and may be compressed."""
 _PGP_HEADER: Final = re.compile(r"\A\s*-----BEGIN PGP SIGNED MESSAGE-----\s+(?:Hash: .*\n)*")
 _BLOCK_TAGS: Final = frozenset("address blockquote br dd div dt h1 h2 h3 h4 h5 h6 hr li p pre table tr".split())
 _HIDDEN_TAGS: Final = frozenset(("head", "script", "style", "title"))
@@ -60,7 +63,12 @@ def extract_reply_text(text: str, own_address: str) -> str:
             break  # The line names Convenor's address, and the original follows without quote marks.
         elif not _DEVICE_SIGNATURE.fullmatch(line.strip()):
             kept.append(line)
-    return _unwrap_lines(kept)[:MAX_REPLY_TEXT_LENGTH]
+    return _unwrap_lines([*map(_remove_personal_links, kept)])[:MAX_REPLY_TEXT_LENGTH]
+
+
+def _remove_personal_links(line: str) -> str:
+    """Remove the personal links of a quotation that was not recognised. As a vote's reason, others would read them."""
+    return re.sub(r"\S+", lambda word: "…" if _PERSONAL_LINK.search(unquote(word[0])) else word[0], line)
 
 
 def _iter_unquoted_lines(text: str) -> Iterator[str]:

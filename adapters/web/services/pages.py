@@ -13,6 +13,7 @@ from urllib.parse import urlencode
 import fastapi
 from fastapi.responses import HTMLResponse
 
+from adapters.common.command_paths import CHOICE_PARAM
 from adapters.common.html.renderer import (
     EMPTY_HTML,
     Html,
@@ -264,6 +265,9 @@ class PublicPages(Generic[T]):
             context = replace(
                 context, form_token=session.form_token, toast=session.toast, calendar_token=session.calendar_token
             )
+            if choice := get_query(http_request).get(CHOICE_PARAM):  # The answer that was selected in an email.
+                context = replace(context, query={**query, CHOICE_PARAM: choice[:MAX_QUERY_VALUE_LENGTH]})
+                return await self._render_template(page, request, context, models, preselected_choice=choice)
         return await self._render_template(page, request, context, models)
 
     async def _read_models(self, page: Page, request: Request) -> tuple[Viewer, dict[str, Schema | None]]:

@@ -139,6 +139,13 @@ async function sendCommand(source, url, body) {
   } else {
     showPage(page, response);
   }
+  if (location.pathname.startsWith("/in/")) await leavePersonalLink();
+}
+
+/** Take a personal link out of the address bar, if the command has signed this browser in. */
+async function leavePersonalLink() {
+  const response = await fetch(location.href, { method: "HEAD" }).catch(() => null);
+  if (response?.redirected) recordEntry("replaceState", response.url);
 }
 
 /** Report a failure, and keep the form. Sending it again is safe, because the server runs a repeated one only once. */

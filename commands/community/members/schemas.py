@@ -129,7 +129,7 @@ class ReachFilter(StrEnum):
 
     def matches(self, state: MemberState) -> bool:
         """Return whether members in a state are selected."""
-        return state is MemberState.INVITED if self is ReachFilter.INVITED else not state.is_notified
+        return state.is_invited if self is ReachFilter.INVITED else not (state.is_notified or state.is_invited)
 
 
 class MemberFilters(Filters):

@@ -6,7 +6,6 @@ import json
 from collections.abc import Iterator
 from datetime import timedelta
 
-from bot.domain.notifications import MemberState
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import LazyText, Plural, StakeholderName, Text
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
@@ -35,7 +34,7 @@ def list_member_states(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryI
         return
     members = [member for member in memberships.list_current(tx, group_id) if member.person_id in person_ids]
     rows = selectors.list_reach_rows(tx, context.registry.web, group_id, context.now, members)
-    for row in sorted(rows, key=lambda row: row.state is MemberState.INVITED):
+    for row in sorted(rows, key=lambda row: row.state.is_invited):
         text = Text("{state} · {detail}", state=row.label, detail=row.detail) if row.detail else row.label
         yield SummaryItem(context.now, text, row.buttons, title=row.member.name)
 

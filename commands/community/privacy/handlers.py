@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.permissions import explain_unmet_precondition
@@ -51,6 +52,8 @@ def export_personal_data(ctx: Context, command: ExportPersonalData) -> Reply:
     )
     email_line = views.format_exported_email_address(email) if email or is_email_encrypted else None
     blocks = views.render_export_page(pages[command.page - 1], command.page, len(pages), len(records), email_line)
+    if command.page == 1 and ctx.auth_level < AuthLevel.VERIFIED:
+        blocks += (views.UNSENT_FORMS_OMITTED_NOTE,)
     return Reply(blocks, attachment=views.make_export_file(records, ctx.locale, email_line))
 
 

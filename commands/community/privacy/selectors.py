@@ -23,7 +23,7 @@ from storage.services.personal_data import ExportedRow
 def list_exportable_records(ctx: Context) -> list[ExportedRow]:
     """List the stored rows about the caller that their sign-in allows them to read."""
     records = [] if ctx.person.id is None else list(personal_data.export_personal_data(ctx.tx, ctx.person.id))
-    if ctx.auth_level < AuthLevel.SESSION_WITH_CHANGE_NOTICE:  # An unsent form may hold a secret vote.
+    if ctx.auth_level < AuthLevel.VERIFIED:  # An unsent form may hold a secret vote.
         return [record for record in records if record.table_name != "draft"]
     return records
 

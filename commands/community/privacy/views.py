@@ -7,7 +7,8 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Any
 
-from bot.blocks import Block, ButtonRow, ButtonStyle, Heading, Paragraph, StatusLine, Tone
+from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, StatusLine, Tone
+from bot.contracts.auth import EMAIL_CHANGE_REVERT_PERIOD
 from bot.contracts.interactions import Attachment, Reply, UserLocale
 from bot.framework.calls import button_for
 from bot.i18n import Code, Plural, Text, join_and, to_text, verbatim_text
@@ -95,6 +96,15 @@ def _render_export_header(total: int, email_line: Text | None) -> Iterator[Block
     )
     if email_line:
         yield Paragraph(email_line)
+
+
+UNSENT_FORMS_OMITTED_NOTE = Footnote(
+    Text(
+        "Unsent forms are left out, because they can hold a secret vote. They are included after you use a sign-in"
+        " link, unless your email address has changed in the last {days} days.",
+        days=EMAIL_CHANGE_REVERT_PERIOD.days,
+    )
+)
 
 
 def render_export_page(

@@ -38,7 +38,7 @@ class AddToken(Command):
     path = "token add"
     title = Text("New API token")
     description = Text("Create an API token so that an application can act on your behalf")
-    min_auth = AuthLevel.SESSION
+    min_auth = AuthLevel.VERIFIED
     permission = Permission.ANYONE
     scope = GroupScope.NONE
     example = Text('/token add "Website"')

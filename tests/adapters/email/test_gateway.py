@@ -48,7 +48,7 @@ async def test_check_reports_configuration_problems_and_dns_hint(site: Site) -> 
     assert "CONVENOR_SMTP_URL" in finding.remedy
 
 
-async def test_email_is_sent_after_smtp_outage(site: Site) -> None:
+async def test_email_is_sent_after_smtp_outage(site: Site, caplog: pytest.LogCaptureFixture) -> None:
     await create_web_group(site)
     await add_web_member(site)
     ana = site.world.get_actor("ana")
@@ -58,6 +58,7 @@ async def test_email_is_sent_after_smtp_outage(site: Site) -> None:
     with pytest.raises(GatewayError) as error:
         await site.email.gateway.probe(site.email.gateway.get_outage_address_prefix(ChannelRef("web", "", "@x")))
     assert error.value.is_outage
+    assert "the mail server is not accepting messages" in caplog.text
     assert not site.mail_server.take_emails()
     site.mail_server.is_down = False
     await site.world.advance(hours=1)

@@ -59,7 +59,7 @@ async def test_imported_member_is_invited_and_can_vote(site: Site, snapshot: Sna
     assert "you will still receive up to 12 emails" in " ".join(get_email_text(email).split())
     link = get_email_link(email)
     assert len(link.partition("/in/")[2]) == 26
-    assert len(get_email_text(email).split()) <= 90
+    assert len(get_email_text(email).split()) <= 95
     assert len(email.as_bytes()) < 6000
 
     page = await site.make_client().get(link)

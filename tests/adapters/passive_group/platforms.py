@@ -7,6 +7,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from email.message import EmailMessage
 from itertools import groupby
 
 import discord
@@ -201,6 +202,7 @@ class EmailPlatform(Platform):
         super().__init__(site.world.app, roster)
         self._site = site
         self._accounts = {"Ana": AccountRef("web", "", "ana")}
+        self.emails: list[EmailMessage] = []
 
     async def create_group(self) -> None:
         invitees = list(self.roster.stakeholders.items())[1:]
@@ -234,5 +236,6 @@ class EmailPlatform(Platform):
 
     def take_new_messages(self) -> Iterator[Message]:
         for email in self._site.mail_server.take_emails():
+            self.emails.append(email)
             name = str(email["To"]).partition("@")[0].title()
             yield Message(self.clock.now(), f"Subject: {email['Subject']}\n\n{get_email_text(email)}", [name])

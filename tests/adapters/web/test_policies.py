@@ -6,6 +6,7 @@ import re
 
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.web_members import create_web_group
+from tests.support.scenarios.web_sessions import request_link, sign_in
 from tests.support.web.api_client import ApiClient
 from tests.support.web.site import Site, get_email_link, get_email_text
 
@@ -37,6 +38,7 @@ async def test_terms_questions_glossary_and_tokens_work_on_the_web(site: Site) -
     await kaja.click("Yes", await kaja.get(get_email_link(emails[KAJA])))
     assert "For whom do you speak?" in (await kaja.get("/inbox")).visible_text
     assert "Policy development" in (await kaja.click("Glossary", await kaja.get("/harmattan"))).visible_text
+    kaja = await sign_in(site, await request_link(site, KAJA))
     page = await kaja.click("New API token", await kaja.get("/account"))
     (token,) = re.findall(
         r"convenor_\S+",

@@ -35,6 +35,7 @@ from tests.support.scenarios.web_members import create_web_group
 from tests.support.scenarios.web_sessions import (
     THIEF,
     change_address,
+    request_link,
     revert_address_change,
     sign_in,
     submit_command,
@@ -71,12 +72,6 @@ async def make_group(site: Site) -> GroupFixture:
     await ana.send('/poll open "Dismiss the editor?" votes:secret closes:"in 20 days"')
     _, emails = await send_invitations(site, ana, f'"Kaja <{KAJA}>, civil society"')
     return GroupFixture(ana, get_email_link(emails[KAJA]))
-
-
-async def request_link(site: Site, address: str) -> str:
-    await collect_emails(site)
-    await site.make_client().click("Email me a link", await site.make_client().get("/in"), mail=address)
-    return get_email_link((await collect_emails(site))[address])
 
 
 async def make_link_for_kofi(ana: Actor) -> tuple[str, str]:
@@ -197,7 +192,7 @@ async def test_an_attached_address_neither_reads_nor_changes_an_earlier_secret_v
     kofi = await sign_in(site, link)
     await submit_command(kofi, "poll vote", poll="P-1", choice="no")
     await ana.send(line)
-    mailbox = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
+    mailbox = await sign_in(site, await request_link(site, THIEF))
     assert "Your vote:" not in await read_poll(mailbox)
     assert (
         FINAL in (await submit_command(mailbox, "poll vote", poll="P-1", choice="yes", expect="refusal")).visible_text
@@ -388,6 +383,7 @@ async def test_a_coordinator_erases_a_member_who_has_no_account(site: Site, has_
 async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("No", await kaja.get(group.invitation))
+    kaja = await sign_in(site, await request_link(site, KAJA))
     assert "Your vote: No" in await read_poll(kaja)
     assert "Your vote: No" in (await kaja.get(group.invitation)).visible_text
 
@@ -417,28 +413,6 @@ async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> No
     own_vote = (await client.get("polls/P-1"))["own_vote"]
     assert own_vote["ballot"] is None
     assert "Your secret vote has been recorded." in " ".join(own_vote["notices"])
-
-
-async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is_told(site: Site) -> None:
-    group = await make_group(site)
-    kaja = await sign_in(site, await request_link(site, KAJA))
-    await submit_command(kaja, "poll vote", poll="P-1", choice="no")
-    await submit_command(kaja, "reminder add", text="A draft that only she may read")
-    await collect_emails(site)
-    assert not re.search("You voted|Your vote:", (await site.make_client().get(group.invitation)).visible_text)
-    thief = await sign_in(site, group.invitation)
-    await thief.click("Use this address", await thief.get("/account"), mail=THIEF)
-    for browser in (thief, await sign_in(site, get_email_link(site.mail_server.take_emails()[-1]))):
-        assert "Your vote:" not in await read_poll(browser)
-        assert (
-            "unsubmitted forms and undo history" not in (await submit_command(browser, "privacy export")).visible_text
-        )
-    assert "unsubmitted forms and undo history" in (await submit_command(kaja, "privacy export")).visible_text
-    assert not site.mail_server.take_emails()
-
-    await submit_command(thief, "settings", messages="weekly")
-    assert [email["To"] for email in site.mail_server.take_emails()] == [KAJA]
-    assert "Your vote: No" in await read_poll(thief)
 
 
 async def test_no_command_reveals_another_members_secret_vote(site: Site) -> None:
@@ -499,25 +473,27 @@ async def test_a_delegated_session_cannot_object_anonymously(site: Site) -> None
 # Forwarded links
 
 
-async def test_previous_address_can_always_revert_a_hijacked_account(site: Site) -> None:
+@pytest.mark.parametrize("signs_out", [False, True])
+async def test_previous_address_can_always_revert_a_hijacked_account(site: Site, signs_out: bool) -> None:
     thief = await sign_in(site, (await make_group(site)).invitation)
+    created = await submit_command(await sign_in(site, await request_link(site, KAJA)), "token add", name="Script")
+    client = ApiClient(site.make_client(), re.findall(r"convenor_\S+", created.visible_text)[0])
     first = (await change_address(site, thief, THIEF))[KAJA]
     second = (await change_address(site, thief, "second@example.net"))[THIEF]
     await submit_command(thief, "settings", messages="channel")
-    await thief.click("Sign out everywhere", await thief.get("/account"))
+    if signs_out:
+        await thief.click("Sign out everywhere", await thief.get("/account"))
 
     thief = await sign_in(site, await request_link(site, "second@example.net"))
-    for path, values in (("privacy erase", {"confirmed": "yes"}), ("account link", {})):
+    for path, values in (("privacy erase", {"confirmed": "yes"}), ("account link", {}), ("token add", {"name": "Spy"})):
         assert "can still be reversed" in (await submit_command(thief, path, expect="refusal", **values)).visible_text
-    created = await submit_command(thief, "token add", name="Spy")
-    client = ApiClient(site.make_client(), re.findall(r"convenor_\S+", created.visible_text)[0])
     await site.world.advance(days=6, hours=23)
     await site.make_client().get(first)
     assert (await thief.get("/inbox")).status == 200, "opening the link changes nothing"
     site.mail_server.take_emails()
 
     for _double_click in range(2):
-        assert "1 API token was revoked." in (await revert_address_change(site, first)).visible_text
+        assert "has been restored" in (await revert_address_change(site, first)).visible_text
     assert (await thief.get("/inbox")).status == 403
     assert (await client.get("/me")).status == 401
     assert (await revert_address_change(site, second, expect="refusal")).status == 403
@@ -586,8 +562,9 @@ async def test_a_first_address_is_reported_to_the_members_chat(site: Site) -> No
 
 async def test_signing_out_everywhere_revokes_tokens_and_guest_links(site: Site) -> None:
     """A guest's confirmation link signs in to the account that has the same address."""
-    group, stranger = await make_group(site), site.make_client()
-    kaja = await sign_in(site, group.invitation)
+    await make_group(site)
+    stranger = site.make_client()
+    kaja = await sign_in(site, await request_link(site, KAJA))
     await collect_emails(site, hours=49)
     fields = {"f-own_name": "Kaja", "f-own_mail": KAJA, "f-stakeholder": "civil society"}
     await stranger.click("Join", await stranger.get("/harmattan/ask/member.join"), **fields)

@@ -22,6 +22,13 @@ async def submit_command(
     return await client.post("/do", {"once": once[1], "path": path, **fields}, expect=expect)
 
 
+async def request_link(site: Site, address: str) -> str:
+    """Ask for a sign-in link, and return it."""
+    await collect_emails(site)
+    await site.make_client().click("Email me a link", await site.make_client().get("/in"), mail=address)
+    return get_email_link((await collect_emails(site))[address])
+
+
 async def sign_in(site: Site, link: str) -> WebClient:
     """Start a session without changing anything."""
     client = site.make_client()

@@ -48,6 +48,8 @@ def make_row(member: Member, reach: MemberReach, bounced_address: str | None) ->
         label = Text("Invited {day}", day=ShortDay(member.joined_at))
         detail = Text("Receives binding polls by email")
         buttons.append(button_for(Text("Resend invitation"), reinvite, member.group_id))
+    elif reach.state is MemberState.INVITATION_PENDING:
+        detail = Text("Invitation not sent yet")
     elif reach.state is MemberState.OFF:
         detail = Text("Stopped all messages")
     elif reach.state is MemberState.UNREACHABLE:
@@ -71,8 +73,6 @@ def _explain_unreachable(member: Member, reason: DeliveryReason | None, bounced_
     if bounced_address:
         return Text("Email to {address} bounced", address=bounced_address)
     match member.invitation_status:
-        case InvitationStatus.PENDING:
-            return Text("Invitation not sent yet")
         case InvitationStatus.PAUSED:
             return Text("Receives only the invitation until {minimum} people accept", minimum=MIN_ACCEPTANCES_FOR_TRUST)
         case InvitationStatus.EXHAUSTED:

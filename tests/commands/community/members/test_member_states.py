@@ -64,4 +64,6 @@ async def test_count_of_invitees_agrees_with_their_states(database_url: str, fre
             if status is InvitationStatus.EXHAUSTED:  # The coordinators' inbox reports it instead.
                 assert counts == (0, 0)
             else:
-                assert counts == ((0, 1) if state is MemberState.INVITED else (1, 0)), status
+                assert counts == ((0, 1) if state.is_invited else (1, 0)), status
+            if status is InvitationStatus.PENDING:
+                assert (state.is_invited, state.is_notified) == (frequency is NotificationFrequency.DAILY, False)
