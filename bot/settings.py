@@ -357,7 +357,7 @@ class Settings(BaseSettings):
     """The proxy whose `X-Forwarded-For` is trusted. It may be a network, because containers change address."""
     metrics_token: SecretStr | None = Field(None, validation_alias="CONVENOR_METRICS_TOKEN")
     log_level: str | None = Field(None, validation_alias="CONVENOR_LOG_LEVEL")
-    """None means "info" for a server, and "warning" for the demo and the console."""
+    """None means "info" for a server, and "warning" for the other commands."""
     log_format: str = Field("text", validation_alias="CONVENOR_LOG_FORMAT")
     forget: timedelta | None = Field(None, validation_alias="CONVENOR_FORGET")
     """The retention period. A person who has been in no group for this long is warned and then erased."""

@@ -92,7 +92,7 @@ class VirtualClock:
 
 
 class OffsetClock:
-    """The system clock plus an offset that can be increased, so that a demonstration can skip ahead."""
+    """The system clock plus an offset that can be increased, so that time can skip ahead while it keeps running."""
 
     skew = timedelta(0)
 

@@ -32,7 +32,7 @@ _TABLE_OF_CONTENTS = re.compile(r"^On this page:\n\n(?:- .+\n)+", re.MULTILINE)
 _PICTURE = re.compile(
     r'<picture>\s*<source [^>]*srcset="(.+?)">\s*<img src="(.+?)"[^>]* alt="(.+?)"[^>]*>\s*</picture>'
 )
-_CONVERSATION_FENCE = re.compile(r"```(?:play|console)$", re.MULTILINE)
+_CONVERSATION_FENCE = re.compile(r"```play$", re.MULTILINE)
 _SUBPAGES = {"reference/decision-rules": "../charters/*", "decisions/README": "0*"}
 
 

@@ -1,1 +1,1 @@
-"""The console platform: the REPL, scripted conversations and the demo."""
+"""The console platform: a simulated chat for scripted conversations, the demos and the tests."""

@@ -19,9 +19,9 @@ from adapters.console.simulation import AppFactory, Simulation, StepResult
 from adapters.console.users import ConsoleUsers
 from bot.contracts.interactions import UserLocale
 from bot.frozen import frozen
-from bot.i18n import Code, LazyText, ShortDateTime, Text
+from bot.i18n import LazyText, ShortDateTime, Text
 from bot.rendering.formatter import format_plain_text, format_short_date
-from bot.rendering.text_width import PAGE_WIDTH, display_width, pad_to_width
+from bot.rendering.text_width import PAGE_WIDTH
 from bot.system import VirtualClock
 
 DEMO_SCRIPT_PATH = Path(__file__).with_name("demo.txt")
@@ -36,25 +36,6 @@ MIN_READING_PAUSE_SECONDS = 0.3
 
 ANSI_BOLD = "\x1b[1m"
 ANSI_RESET = "\x1b[0m"
-
-
-def _list_next_steps() -> list[tuple[Code, Text]]:
-    """List commands to try. A checkout has no `convenor` on the path, and an installed program has no Makefile."""
-    is_installed = shutil.which("convenor") is not None
-    if is_installed:
-        run = "convenor run"
-        program = "convenor"
-    else:
-        run = "make run"
-        program = ".venv/bin/convenor"
-    return [
-        (Code(run), Text("opens a demo group in your browser")),
-        (Code(f"{program} console"), Text("opens Convenor in this terminal")),
-        (
-            Code(Text('/group create "Policy Working Group"')),
-            Text("creates your own group in the console"),
-        ),
-    ]
 
 
 @frozen
@@ -152,7 +133,7 @@ async def run_demo(
                     await narrator.show_date(last_step)
             if last_step is not None:
                 await narrator.show_excerpts(scene.output_excerpt_selectors, last_step)
-        await narrator.show_next_steps()
+        narrator.show_next_step()
     finally:
         await simulation.close()
 
@@ -203,16 +184,12 @@ class _Narrator:
         if excerpts:
             self._ensure_blank_line()
 
-    async def show_next_steps(self) -> None:
+    def show_next_step(self) -> None:
+        # A checkout has no `convenor` on the path, and an installed program has no Makefile.
+        command = "convenor run" if shutil.which("convenor") else "make run"
         self._ensure_blank_line()
         self.write(f"{self._format(Text('What to try next:'))}\n\n")
-        lines = [
-            (self._format(Text("{line}", line=line)), self._format(description))
-            for line, description in _list_next_steps()
-        ]
-        widest = max(display_width(line) for line, _ in lines)
-        for line, description in lines:
-            self.write(f"  {pad_to_width(line, widest)}   {description}\n")
+        self.write(f"  {command}   {self._format(Text('opens a demo group in your browser'))}\n")
 
     def _format(self, text: LazyText) -> str:
         return format_plain_text(text, self.locale)

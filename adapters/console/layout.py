@@ -31,7 +31,7 @@ def _wrap_line(line: str, width: int) -> list[str]:
     return [margin + piece for piece in wrap_lines(words, width - len(margin))]
 
 
-def summarize_edit(previous: str, text: str) -> str:
+def _summarize_edit(previous: str, text: str) -> str:
     """Return an edited message's first line and its new lines, or all of it if many are new."""
     old_lines = set(previous.split("\n"))
     title, *lines = text.split("\n")
@@ -39,10 +39,10 @@ def summarize_edit(previous: str, text: str) -> str:
     return "\n".join([title, *new_lines]) if len(new_lines) <= MAX_EDIT_SUMMARY_LINES else text
 
 
-def indent_text(text: str, indent: int = REPLY_INDENT_COLUMNS, width: int = PAGE_WIDTH) -> str:
-    """Wrap text to fit the width, and indent each non-empty line by a number of columns."""
+def indent_text(text: str, indent: int = REPLY_INDENT_COLUMNS) -> str:
+    """Wrap text to fit the page, and indent each non-empty line by a number of columns."""
     margin = " " * indent
-    return "\n".join(f"{margin}{line}" if line else "" for line in wrap_text(text, width - indent).split("\n"))
+    return "\n".join(f"{margin}{line}" if line else "" for line in wrap_text(text, PAGE_WIDTH - indent).split("\n"))
 
 
 def format_timestamp(timestamp: datetime) -> str:
@@ -54,7 +54,7 @@ def format_post(post: StepPost) -> str:
     """Format a post, indented below a line that names its channel."""
     private, _, name = post.channel_name.rpartition(":")
     destination = f"privately to {name}" if private else f"in {post.channel_name}"
-    text = summarize_edit(post.previous_text, post.text) if post.is_edited else post.text
+    text = _summarize_edit(post.previous_text, post.text) if post.is_edited else post.text
     if post.is_edited:
         note = ", updated"
     elif post.parent_message_first_line:

@@ -84,12 +84,6 @@ class ConsoleUsers:
         request = self._make_request(name, channel, RequestSource.FORM, " ".join(arguments.values()))
         return replace(request, path=form.path, arguments=arguments, draft_key=form.draft_key)
 
-    def make_completion_request(
-        self, name: str, path: str, arguments: Mapping[str, str], channel: ChannelRef
-    ) -> Request:
-        """Build a request for suggestions while a command is being typed."""
-        return replace(self._make_request(name, channel, RequestSource.LINE), path=path, arguments=arguments)
-
     def _make_request(self, name: str, channel: ChannelRef, source: RequestSource, text: str = "") -> Request:
         info = self.make_platform_info(name, channel, text)
         return Request(

@@ -20,7 +20,6 @@ SUBCOMMAND_HELP = {
     "restore": "resume from a backup: open polls are extended, and groups are notified",
     "migrate": "upgrade the database schema to this version",
     "demo": "show a tour of Convenor in the terminal, in under a minute",
-    "console": "use Convenor in this terminal",
     "play": "run a scripted conversation on a virtual clock",
     "manifest": "print the manifest that registers the commands with a platform",
     "forget-secrets": "delete the addresses and tokens that a lost secret key has made unreadable",
@@ -107,7 +106,6 @@ def _make_parsers() -> tuple[ArgumentParser, Mapping[str, ArgumentParser]]:
     }
     for name in (
         "run",
-        "console",
         "play",
         "check",
         "migrate",
@@ -125,11 +123,9 @@ def _make_parsers() -> tuple[ArgumentParser, Mapping[str, ArgumentParser]]:
     subparsers["run"].add_argument(
         "--port", type=_parse_port, help="the port to listen on (overrides CONVENOR_WEB_PORT)"
     )
-    subparsers["console"].add_argument("--as", dest="name", metavar="NAME", help="the user name to act as")
-    for name in ("run", "console"):
-        subparsers[name].add_argument(
-            "--verbose", action="store_true", help="also log the activity of platforms and libraries"
-        )
+    subparsers["run"].add_argument(
+        "--verbose", action="store_true", help="also log the activity of platforms and libraries"
+    )
     subparsers["check"].add_argument("--mail", metavar="ADDRESS", help="send a test email to this address")
     subparsers["check"].add_argument(
         "--live",
@@ -150,7 +146,7 @@ def _make_parsers() -> tuple[ArgumentParser, Mapping[str, ArgumentParser]]:
         "  restart                     the bot restarts\n"
         "  # …                         a comment"
     )
-    subparsers["play"].add_argument("file", metavar="FILE", help="the script, or - for standard input")
+    subparsers["play"].add_argument("file", metavar="FILE", nargs="?", help="the script (default: standard input)")
     subparsers["play"].add_argument("--json", action="store_true", help="print one JSON object for each step")
     subparsers["play"].add_argument("--all-modules", action="store_true", help="give every new group all modules")
     subparsers["play"].add_argument("--start", metavar="TIME", help="the start time, such as 2026-12-01T09:00Z")

@@ -8,14 +8,13 @@ import re
 import shutil
 import sys
 from collections.abc import Callable, Coroutine, Sequence
+from getpass import getpass
 from pathlib import Path
 from tempfile import TemporaryDirectory, TemporaryFile
 from typing import Any, Final, Literal
 from urllib.parse import quote, urlsplit
 
 from dotenv import set_key
-from prompt_toolkit import prompt
-from prompt_toolkit.validation import Validator
 
 from adapters.common.links.public_url import PublicUrlMonitor, get_listening_url, is_local_url, is_loopback_url
 from adapters.discord.platform import DiscordPlatform
@@ -37,7 +36,9 @@ from storage.db.database import PRIVATE_FILE_MODE
 Check = Callable[[Settings], Coroutine[Any, Any, Sequence[CheckResult]]]
 
 ICON_PATH: Final = DOCS_DIR / "pictures" / "icon.png"
-_NOT_EMPTY: Final = Validator.from_callable(bool, "Enter an answer, or press Ctrl-C to stop.")
+_ANSWER_NEEDED: Final = "Enter an answer, or press Ctrl-C to stop."
+_NONE: Final = "none"
+"""The answer that skips an optional question."""
 _ANSWER_NAMES: Final = {
     "SLACK_APP_TOKEN": "the app-level token",
     "SLACK_BOT_TOKEN": "the bot token",
@@ -88,13 +89,13 @@ class _Setup:
             _SLACK_STEPS.format(icon=_format_icon_path()),
             sep="\n",
         )
-        self._add(_check_slack, SLACK_APP_TOKEN=lambda: prompt("App-level token (xapp-…): ", is_password=True).strip())
-        self._add(_check_slack, SLACK_BOT_TOKEN=lambda: prompt("Bot token (xoxb-…): ", is_password=True).strip())
+        self._add(_check_slack, SLACK_APP_TOKEN=lambda: _read_secret("App-level token (xapp-…)").strip())
+        self._add(_check_slack, SLACK_BOT_TOKEN=lambda: _read_secret("Bot token (xoxb-…)").strip())
         return "enter /invite @Convenor in a channel, and select Create a group.\nOpen the first poll with /wg poll."
 
     def ask_discord(self) -> str:
         print(_DISCORD_STEPS.format(icon=_format_icon_path()))
-        self._add(_check_discord, DISCORD_TOKEN=lambda: prompt("Token: ", is_password=True).strip())
+        self._add(_check_discord, DISCORD_TOKEN=lambda: _read_secret("Token").strip())
         return (
             "open the invitation link above. Select Create a group on its greeting, or enter /manage.\n"
             "Open the first poll with /poll open."
@@ -141,45 +142,58 @@ class _Setup:
 
     def _offer_test_email(self) -> None:
         _, email = make_web_and_email_platforms(self.settings, SystemClock())
-        while address := self._read("Send a test email to (empty for none)", validator=None):
+        while address := self._read_optional("Send a test email to"):
             if _report_results([asyncio.run(email.send_test_email(address))], self.settings):
                 print("Its button will work once Convenor runs.")
                 return
 
-    def _read(self, question: str, validator: Validator | None = _NOT_EMPTY) -> str:
-        """Read an answer that is not secret. If the question is repeated, the last answer can be edited."""
+    def _read(self, question: str, is_valid: Callable[[str], bool] = bool, advice: str = _ANSWER_NEEDED) -> str:
+        """Read an answer that is not secret. If the question is repeated, Enter keeps the last answer."""
         default = self._answers.get(question, "")
-        answer = prompt(f"{question}: ", default=default, validator=validator, validate_while_typing=False).strip()
+        prompt = f"{question} [{default}]: " if default else f"{question}: "
+        while not is_valid(answer := input(prompt).strip() or default):
+            print(advice)
         self._answers[question] = answer
         return answer
 
+    def _read_optional(self, question: str, is_valid: Callable[[str], bool] = bool, advice: str = "") -> str | None:
+        question = f"{question} (or {_NONE})"
+        self._answers.setdefault(question, _NONE)
+        answer = self._read(question, lambda text: text.lower() == _NONE or is_valid(text), advice)
+        return None if answer.lower() == _NONE else answer
+
     def _read_sender(self) -> str:
-        validator = _make_validator(
-            lambda text: _are_valid(CONVENOR_MAIL_FROM=text), "Enter an address in ASCII, such as convenor@example.org."
+        return self._read(
+            "Convenor's email address",
+            lambda text: bool(text) and _are_valid(CONVENOR_MAIL_FROM=text),
+            "Enter an address in ASCII, such as convenor@example.org.",
         )
-        return self._read("Convenor's email address", validator)
 
     def _read_smtp_url(self) -> str:
-        validator = _make_validator(
+        server = self._read(
+            "Outgoing server (such as smtp.example.org:587)",
             lambda text: _are_valid(CONVENOR_SMTP_URL=_make_mail_url("smtp", text)),
             "Enter the server's name and its port for sending, which is usually 587 or 465.",
         )
-        server = self._read("Outgoing server (such as smtp.example.org:587)", validator)
-        user = self._read("User name (empty for none)", validator=None)
-        self._answers["User name"] = user
-        return _make_mail_url("smtp", server, _read_login(user) if user else "")
+        user = self._read_optional("User name")
+        if user is None:
+            return _make_mail_url("smtp", server)
+        self._answers["User name"] = user  # The incoming server probably has the same.
+        return _make_mail_url("smtp", server, _read_login(user))
 
     def _read_imap_url(self) -> str | None:
-        validator = _make_validator(
-            lambda text: not text or _are_valid(CONVENOR_IMAP_URL=_make_mail_url("imap", text, "user:password@")),
+        server = self._read_optional(
+            "Incoming IMAP server, for votes by reply",
+            lambda text: _are_valid(CONVENOR_IMAP_URL=_make_mail_url("imap", text, "user:password@")),
             "Enter the server's name and its port for IMAP, such as imap.example.org:993.",
         )
-        server = self._read("Incoming IMAP server, for votes by reply (empty for none)", validator)
         return _make_mail_url("imap", server, _read_login(self._read("User name"))) if server else None
 
 
-def _make_validator(is_valid: Callable[[str], bool], advice: str) -> Validator:
-    return Validator.from_callable(lambda text: is_valid(text.strip()), advice, move_cursor_to_end=True)
+def _read_secret(question: str) -> str:
+    while not (secret := getpass(f"{question} [not shown]: ")):
+        print(_ANSWER_NEEDED)
+    return secret
 
 
 def _are_valid(**values: str) -> bool:
@@ -192,7 +206,7 @@ def _are_valid(**values: str) -> bool:
 
 def _read_login(user: str) -> str:
     """Read the user's password, and return the part of a URL that precedes the host."""
-    password = prompt("Password: ", is_password=True, validator=_NOT_EMPTY)
+    password = _read_secret("Password")
     return f"{quote(user, safe='')}:{quote(password, safe='')}@"
 
 
@@ -256,8 +270,8 @@ def add_platform() -> None:
     setup = _Setup()
     TemporaryFile(dir=Path(ENV_FILE).resolve().parent).close()  # Fail now, and not after the last answer.
     questions = {"slack": setup.ask_slack, "discord": setup.ask_discord, "email": setup.ask_email}
-    validator = _make_validator(lambda text: text.lower() in questions, "Enter one of the three.")
-    name = prompt("Slack, Discord or email? ", validator=validator, validate_while_typing=False).strip().lower()
+    while (name := input("Slack, Discord or email? ").strip().lower()) not in questions:
+        print("Enter one of the three.")
     if name in map(str.lower, setup.settings.configured_platforms) and not setup.settings.list_missing_requirements():
         print(f"{name.capitalize()} is already set up. To set it up again, first remove its lines from {ENV_FILE}.")
         return

@@ -5,9 +5,7 @@ from __future__ import annotations
 import logging
 import re
 from collections.abc import Callable
-from contextlib import suppress
 from functools import cached_property
-from pathlib import Path
 
 from bot.ports.store import UnavailableError
 
@@ -20,23 +18,15 @@ _MAX_LINES_PER_MINUTE = 5
 _MAX_TRACKED_MESSAGES = 1000
 
 
-def configure_logging(
-    level: str = "warning", *, as_json: bool = False, verbose: bool = False, file: Path | None = None
-) -> None:
-    """Configure logging to standard error or a file, with repeated lines rate limited.
+def configure_logging(level: str = "warning", *, as_json: bool = False, verbose: bool = False) -> None:
+    """Configure logging to standard error, with repeated lines rate limited.
 
     Args:
         level: The lowest level that Convenor logs. Libraries never go below INFO, where they would log payloads.
         as_json: Write one JSON object per line.
         verbose: Log the INFO lines of Convenor and of its libraries.
-        file: Log there instead, because the terminal is in use.
     """
-    handler: logging.Handler = logging.StreamHandler()
-    if file is not None:
-        with suppress(OSError):
-            file.touch(0o600)
-            file.chmod(0o600)  # An existing log file may have wider permissions.
-            handler = logging.FileHandler(file, encoding="utf-8")
+    handler = logging.StreamHandler()
     handler.addFilter(drop_repeated_outage)
     handler.addFilter(make_log_rate_limit_filter())
     handler.setFormatter(LogFormatter(as_json=as_json))

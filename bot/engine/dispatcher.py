@@ -44,7 +44,7 @@ from bot.framework import delivery_status, drafts, error_replies
 from bot.framework.buttons import CANCEL_CONFIRMATION_PATH, CONTINUE_DRAFT_PATH, EDIT_DRAFT_PATH, make_details_button
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import UnlinkedChannelError
-from bot.framework.modules import SWITCH_MODULES_PATH, ModuleOffError, get_unlisted_paths
+from bot.framework.modules import SWITCH_MODULES_PATH, ModuleOffError
 from bot.framework.pagination import SHOW_MORE_PATH
 from bot.framework.permissions import drop_refused_buttons
 from bot.framework.registry import Registry
@@ -505,10 +505,6 @@ class Engine(Generic[T]):
         return self.make_context(
             tx, replace(prepared.request, arguments=prepared.raw_arguments), prepared.raw_arguments
         )
-
-    async def load_unlisted_paths(self, request: Request) -> frozenset[str]:
-        """Return the paths of the commands that are not suggested in a request's group."""
-        return await self.store.read(lambda tx: get_unlisted_paths(self.make_context(tx, request, {})))
 
     async def get_locale(self, request: Request) -> UserLocale:
         """Return the caller's locale, or English if the database cannot be read."""

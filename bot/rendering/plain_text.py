@@ -98,16 +98,11 @@ def _make_formatter(locale: UserLocale, markup: Markup) -> _Formatter:
 
 
 def render_plain_text(
-    blocks: Iterable[Block],
-    locale: UserLocale,
-    *,
-    buttons: bool = True,
-    first_number: int = 1,
-    markup: Markup = _PLAIN,
+    blocks: Iterable[Block], locale: UserLocale, *, buttons: bool = True, markup: Markup = _PLAIN
 ) -> str:
     """Render blocks as plain text.
 
-    Buttons and select options are numbered from `first_number`, in the order of `list_numbered_buttons`. Pass
+    Buttons and select options are numbered from 1, in the order of `list_numbered_buttons`. Pass
     `buttons=False` to omit them where they cannot be clicked.
 
     The first short id in a footnote is placed at the very beginning. Further ones precede their own headings.
@@ -117,6 +112,7 @@ def render_plain_text(
     lines: list[str] = []
     id_position = 0
     has_id = False
+    first_number = 1
     for block in to_chat_blocks(blocks):
         if isinstance(block, ButtonRow | Select):
             block_buttons = list_numbered_buttons((block,)) if buttons else ()
@@ -161,9 +157,7 @@ def list_numbered_buttons(blocks: Iterable[Block]) -> tuple[Button, ...]:
     return tuple(buttons)
 
 
-def render_plain_reply(
-    reply: Reply, locale: UserLocale, *, buttons: bool = True, first_number: int = 1, markup: Markup = _PLAIN
-) -> str:
+def render_plain_reply(reply: Reply, locale: UserLocale, *, buttons: bool = True, markup: Markup = _PLAIN) -> str:
     """Render a reply as plain text, followed by any field errors that its blocks do not include."""
     formatter = _make_formatter(locale, markup)
     sentences = [block.text for block in reply.blocks if isinstance(block, Heading | Paragraph)]
@@ -172,7 +166,7 @@ def render_plain_reply(
         for error in reply.field_errors
         if not any(_contains_message(message, error.text) for message in sentences)
     ]
-    body = render_plain_text(reply.blocks, locale, buttons=buttons, first_number=first_number, markup=markup)
+    body = render_plain_text(reply.blocks, locale, buttons=buttons, markup=markup)
     return "\n\n".join(part for part in (body, _render_errors(unmentioned, formatter)) if part)
 
 

@@ -63,8 +63,8 @@ def render_slack_controls(*blocks: Block) -> list[dict[str, Any]]:
 
 def test_plain_text_numbers_options_like_buttons() -> None:
     vote = make_select("Tea", "Coffee")
-    text = render_plain_text((Paragraph(Text("Which?")), vote), ENGLISH, first_number=4)
-    assert text == "Which?\nVote:\n[4] Tea  [5] Coffee"
+    text = render_plain_text((Paragraph(Text("Which?")), vote), ENGLISH)
+    assert text == "Which?\nVote:\n[1] Tea  [2] Coffee"
     _, coffee = list_numbered_buttons((vote,))
     assert (coffee.path, dict(coffee.values)) == ("poll vote", {**dict(TARGET), "choice": "#2"})
     assert render_plain_text((vote,), ENGLISH, buttons=False) == ""

@@ -7,9 +7,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from adapters.console.completion import CommandCompleter
-from adapters.console.simulation import MAIN_CHANNEL, make_console_channel
-from bot.contracts.interactions import Form, UserLocale
+from bot.contracts.interactions import Form
 from bot.errors import ErrorCode
 from commands.governance.charters.selectors import load_presets
 from tests.support.chat.parsing import REGISTRY
@@ -377,14 +375,6 @@ async def test_pages_show_nothing_of_a_module_that_is_off(ana: Actor, world: Wor
         "/settings",
     )
     assert list_mentions({path: await fetch_page_as(ana, f"/{address}{path}") for path in paths}) == []
-
-
-async def test_completion_offers_only_listed_commands(ana: Actor, world: World) -> None:
-    completer = CommandCompleter(world.app.engine, world.simulation.users, UserLocale())
-    channel = make_console_channel("ana", MAIN_CHANNEL)
-    assert not await completer.list_completion_candidates("ana", channel, "/glos")
-    await ana.send("/group modules on:glossary")
-    assert await completer.list_completion_candidates("ana", channel, "/glos")
 
 
 async def test_button_that_would_be_refused_is_removed(ana: Actor) -> None:

@@ -55,8 +55,7 @@ def test_message_is_rendered_with_numbered_buttons() -> None:
     )
 
 
-def test_button_numbering_can_start_at_an_offset() -> None:
-    assert render_plain_text(MESSAGE, ENGLISH, first_number=9).endswith("[11] Show")
+def test_buttons_are_listed_in_the_order_of_their_numbers() -> None:
     assert [button.path for button in list_numbered_buttons(MESSAGE)] == [
         "poll vote",
         "poll vote",

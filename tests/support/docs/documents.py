@@ -60,7 +60,7 @@ def iter_code(document: Path) -> Iterator[str]:
     """Yield the inline code outside tasks, and the lines of blocks that are not conversations, output or Python."""
     yield from INLINE_CODE.findall(TASK.sub("", read_prose(document)))
     for block in list_blocks(document):
-        if block.kind not in ("play", "console", "text", "python"):
+        if block.kind not in ("play", "text", "python"):
             yield from map(str.strip, block.text.splitlines())
 
 

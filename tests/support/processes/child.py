@@ -9,11 +9,13 @@ from __future__ import annotations
 
 import asyncio
 import ctypes
+import fcntl
 import multiprocessing
 import os
 import signal
 import sys
 import tempfile
+import termios
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from multiprocessing.connection import Connection
@@ -97,6 +99,9 @@ def _run_program(
     for number, stream in enumerate(streams):
         os.dup2(stream.fileno(), number)
         stream.close()
+    if os.isatty(0):  # Ctrl-C and `getpass` use the controlling terminal, which must not be the developer's.
+        os.setsid()
+        fcntl.ioctl(0, termios.TIOCSCTTY, 0)
     # Python's stream objects cache the type of their file, so they must be recreated.
     sys.stdin = os.fdopen(0, encoding="utf-8", closefd=False)
     sys.stdout = os.fdopen(1, "w", encoding="utf-8", closefd=False)

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from tests.support.processes.program import start_piped_program
 
+CTRL_C = "\x03"
 _TIMEOUT_SECONDS = 60
 
 
@@ -46,7 +47,6 @@ def start_in_terminal(*arguments: str, folder: Path, **extra_env: str) -> Iterat
     """Start the program, and kill it on leaving the context if it is still running."""
     own, child = os.openpty()
     termios.tcsetwinsize(child, (40, 120))
-    extra_env |= {"TERM": "xterm", "PROMPT_TOOLKIT_NO_CPR": "1"}
     try:
         with start_piped_program(*arguments, folder=folder, terminal=child, **extra_env):
             yield Terminal(own)
