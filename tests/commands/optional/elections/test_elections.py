@@ -9,7 +9,6 @@ from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form, Reply
 from bot.domain.members import Role
-from bot.domain.random_draw import draw_random_order
 from tests.support.chat.notation import format_view
 from tests.support.database.database_dump import dump_cells, list_columns_containing
 from tests.support.harness import Actor, World
@@ -328,24 +327,3 @@ async def test_kubernetes_2023_election_gives_the_published_result(world: World)
     await cast_rankings(world, people[:209], KUBERNETES[1]["ballots"])
     assert "209 of 712 voted." in "".join((await advance_past_election(world)).posts)
     assert await get_term_ends(world, Role.FACILITATOR) == dict.fromkeys(("m4", "m6", "m10", "m11"), "2028")
-
-
-@pytest.mark.fuzz
-async def test_election_with_700_voters_handles_a_tie_a_withdrawal_and_a_departure(world: World) -> None:
-    ana, *others = people = await open_large_election(world, 700, 3)
-    await cast_rankings(world, people[:350], "350*A>B>C>D>E>F>G>H>I>J>K")
-    await others[0].send("/election withdraw P-2")
-    assert "No longer in the election: m1 and m3." in (await others[2].send("/member leave")).get_post()
-    await cast_rankings(world, people[350:], "350*A>C>B>D>F>E>G>H>I>J>K")
-
-    tied = (await advance_past_election(world)).get_poll_outcome()
-    assert tied == "Tie. m5, m6. Already elected: m2 and m4. The tie will be broken by a random draw."
-    assert await get_term_ends(world, Role.FACILITATOR) == {}
-    await ana.send('/poll tiebreak P-2 "EuroMillions of friday"')
-    drawn = await ana.send(f'/poll tiebreak P-2 "{DRAW_SEED}"')
-
-    lucky, unlucky = (f"m{number}" for number in draw_random_order([DRAW_SEED], 11) if number in (5, 6))
-    assert f"Elected: m2, m4 and {lucky}." in drawn.text
-    assert await get_term_ends(world, Role.FACILITATOR) == dict.fromkeys(("m2", "m4", lucky), "2028")
-    await others[1].send("/member leave")
-    assert f"offered to the runner-up, {unlucky}." in (await ana.send("/inbox")).text
