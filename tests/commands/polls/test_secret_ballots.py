@@ -235,4 +235,4 @@ async def test_secret_votes_of_removed_members_still_count(world: World) -> None
     await cast_ballots("P-1", "no", ana, ben, chi)
     await cast_ballots("P-1", "yes", dan)
     await ana.send('/member remove @chi @dan "Strangers" confirmed:yes')
-    assert "Yes: 1. No: 3." in (await world.advance(hours=1)).get_poll_outcome()
+    assert "Yes: 1 No: 3" in (await world.advance(hours=1)).get_poll_outcome()
