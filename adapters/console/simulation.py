@@ -143,7 +143,7 @@ class _VisibleMessage:
 
     def has_short_id(self, short_id: str) -> bool:
         """Return whether the text contains the short id as a whole word."""
-        pattern = rf"(?<![\w-]){re.escape(short_id)}(?![\w-]|\.\d)"
+        pattern = rf"(?<![\w-]){re.escape(short_id)}(?![\w-])"
         return re.search(pattern, render_plain_text(self.blocks, self.locale), re.IGNORECASE) is not None
 
     def list_buttons(self, short_id: str) -> Sequence[Button]:

@@ -39,7 +39,7 @@ _MAX_RETURN_PATH_LENGTH: Final = 1000
 _FORM_TOKEN: Final = re.compile(rb'<input type="hidden" name="once" value="[^"]*">')
 GROUP_PATTERN: Final = r"(?:[a-z0-9-]{2,40}|~[0-9]{1,9})"
 PERIOD_PATTERN: Final = r"2[0-9]{3}(?:-q[1-4]|-[01][0-9])?"
-SHORT_ID_NUMBER_PATTERN: Final = r"[1-9][0-9]{0,8}(?:\.[0-9]{1,4}){0,4}"
+SHORT_ID_NUMBER_PATTERN: Final = r"[1-9][0-9]{0,8}"
 
 
 class _PatternConvertor(StringConvertor):

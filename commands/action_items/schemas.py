@@ -167,7 +167,7 @@ class ActionItemFilters(Filters):
     stakeholder_group: FilterNumber | None = None
     """The id of an assignee's stakeholder group. It is ignored for viewers outside the group."""
     label: FilterText = ""
-    poll: Annotated[str, Field(pattern=r"^(P-[0-9.]{1,30})?$")] = ""
+    poll: Annotated[str, Field(pattern=r"^(P-[0-9]{1,9})?$")] = ""
     """The id of the poll that they follow up."""
     keep: FilterNumber | None = None
     """The number of an item that stays in the list although it has just been finished."""

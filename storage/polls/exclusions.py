@@ -115,7 +115,7 @@ _RECUSALS = (
 
 
 def find_recusal(session: Session, poll_id: int, person_id: PersonId) -> RollEntry | None:
-    """Return the entry that recuses a person from a poll. For an item, a recusal from the whole poll comes first."""
+    """Return the entry that recuses a person from a poll."""
     query = (
         select(RollEntry)
         .join(Membership, col(Membership.id) == RollEntry.membership_id)

@@ -31,7 +31,7 @@ from bot.rendering.formatter import (
 )
 
 _PLAIN = PlainMarkup()
-_SHORT_ID = re.compile(r"[A-Z]-[1-9][0-9]*(?:\.[0-9]+)*")
+_SHORT_ID = re.compile(r"[A-Z]-[1-9][0-9]*")
 _URL = re.compile(r"https?://[^\s<>\"']*[^\s<>\"'.,:;!?)\]}]", re.IGNORECASE)
 _LINK_TAG = re.compile(r"<a ")
 

@@ -169,7 +169,7 @@ def _get_annotation(param: Param, id_prefixes: Mapping[str, str]) -> Any:
         case PersonParam():
             item = _make_union(RequestPersonId | _Name, "the id or the name of a person")
         case EntityParam() if prefix := id_prefixes[kind.kind]:
-            item = Annotated[str, Field(pattern=rf"^{prefix}-[0-9]{{1,9}}(\.[0-9]{{1,3}})?$", examples=[f"{prefix}-1"])]
+            item = Annotated[str, Field(pattern=rf"^{prefix}-[0-9]{{1,9}}$", examples=[f"{prefix}-1"])]
         case EntityParam():
             item = _Name
         case _:

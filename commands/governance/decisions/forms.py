@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -12,7 +12,7 @@ from bot.i18n import Text
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.common.forms import pass_entity
-from commands.governance.decisions.domain.outcomes import APPEAL_RULING_LABELS, find_designation_by_name
+from commands.governance.decisions.domain.outcomes import APPEAL_RULING_LABELS
 from commands.governance.decisions.selectors.designations import (
     get_allowed_outcomes,
 )
@@ -30,15 +30,6 @@ def customize_determination_form(ctx: Context, poll: Poll, arguments: Mapping[st
         )
         form = form.update_field("rationale", hint=hint)
     return _adapt_meaning_field(ctx, poll, form)
-
-
-def _split_by_designation(raw: str, designations: Sequence[str]) -> Mapping[str, str]:
-    clauses = (clause.partition("=") for clause in raw.split("|") if "=" in clause)
-    return {
-        outcome: numbers.strip()
-        for name, _, numbers in clauses
-        if (outcome := find_designation_by_name(name, designations))
-    }
 
 
 def _adapt_meaning_field(ctx: Context, poll: Poll, form: Form) -> Form:

@@ -9,7 +9,7 @@ from bot.domain.schemas import PAGE_SIZE, CursorPage
 from bot.errors import not_found_error
 from bot.framework.permissions import list_unavailable_actions, make_button_filter
 from bot.framework.resources import Mutation, Query, WebhookEventType, make_action
-from bot.i18n import Text, verbatim_text
+from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.decisions import commands, permissions, schemas
 from commands.governance.decisions.schemas import DecisionFilters, DecisionListItem
@@ -67,11 +67,9 @@ def get_decision(ctx: Context, command: commands.ShowDecision) -> schemas.Decisi
 
 def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Decision:
     tx = ctx.tx
-    [disputes] = _list_disputes(ctx, [decision])
+    minority_views = _list_minority_views(ctx, decision)
     buttons, manage_buttons = available_buttons.list_decision_buttons(ctx, poll, decision)
-    buttons += available_buttons.list_minority_view_buttons(
-        ctx, decision, [view.author.id for view in disputes.minority_views]
-    )
+    buttons += available_buttons.list_minority_view_buttons(ctx, decision, [view.author.id for view in minority_views])
     buttons += available_buttons.list_add_action_buttons(ctx, decision)
     actions = [
         make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), (*buttons, *manage_buttons))
@@ -85,8 +83,8 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
         challenge_until=permissions.find_challenge_deadline(decision),
         appeal_until=permissions.find_appeal_deadline(tx, decision),
         superseded_by_id=f"D-{decision.replaced_by_number}" if decision.replaced_by_number else None,
-        appeals=disputes.appeals,
-        minority_views=disputes.minority_views,
+        appeals=_list_appeals(ctx, decision),
+        minority_views=minority_views,
         actions=actions,
     )
 
@@ -98,42 +96,30 @@ def get_decision_of_poll(ctx: Context, command: ShowPoll) -> schemas.Decision:
     return _make_decision(ctx, decision, command.poll)
 
 
-def _list_disputes(ctx: Context, rows: Sequence[Decision]) -> list[schemas.Disputes]:
-    ids = [decision.id for decision in rows]
-    cases = appeals.list_for_decisions(ctx.tx, ids)
-    views = appeals.list_minority_views(ctx.tx, *ids)
-    people = get_person_refs(
-        ctx,
-        {view.author_number for view in views}.union(
-            (case.appellant_number for case in cases), (case.responder.number for case in cases if case.responder)
-        ),
-    )
+def _list_appeals(ctx: Context, decision: Decision) -> list[schemas.Appeal]:
+    cases = appeals.list_for_decision(ctx.tx, decision.id)
+    responder_numbers = {case.responder.number for case in cases if case.responder}
+    people = get_person_refs(ctx, responder_numbers.union(case.appellant_number for case in cases))
     return [
-        schemas.Disputes(
-            id=decision.short_id,
-            poll_id=decision.poll.short_id,
-            question=ctx.localize(verbatim_text(decision.poll.question)),
-            appeals=[
-                schemas.Appeal(
-                    level=case.level,
-                    state=case.state,
-                    state_label=ctx.localize(_APPEAL_STATE_LABELS[case.state]),
-                    appellant=people[case.appellant_number],
-                    reason=ctx.localize_optional(case.reason),
-                    due_at=case.due_at,
-                    responder=people[case.responder.number] if case.responder else None,
-                    response=ctx.localize_optional(case.response),
-                )
-                for case in cases
-                if case.decision_id == decision.id
-            ],
-            minority_views=[
-                schemas.MinorityView(author=people[view.author_number], text=ctx.localize_optional(view.text))
-                for view in views
-                if view.decision_id == decision.id
-            ],
+        schemas.Appeal(
+            level=case.level,
+            state=case.state,
+            state_label=ctx.localize(_APPEAL_STATE_LABELS[case.state]),
+            appellant=people[case.appellant_number],
+            reason=ctx.localize_optional(case.reason),
+            due_at=case.due_at,
+            responder=people[case.responder.number] if case.responder else None,
+            response=ctx.localize_optional(case.response),
         )
-        for decision in rows
+        for case in cases
+    ]
+
+
+def _list_minority_views(ctx: Context, decision: Decision) -> list[schemas.MinorityView]:
+    views = appeals.list_minority_views(ctx.tx, decision.id)
+    people = get_person_refs(ctx, [view.author_number for view in views])
+    return [
+        schemas.MinorityView(author=people[view.author_number], text=ctx.localize_optional(view.text)) for view in views
     ]
 
 

@@ -97,17 +97,6 @@ class MinorityView(Schema):
     """Null if it has been erased."""
 
 
-class Disputes(Schema):
-    """What has been raised against a decision."""
-
-    id: str
-    poll_id: str
-    question: str
-    appeals: list[Appeal]
-    """Oldest first."""
-    minority_views: list[MinorityView]
-
-
 class Decision(DecisionListItem):
     """A decision. Its votes and objections belong to its poll."""
 

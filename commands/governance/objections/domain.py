@@ -131,11 +131,6 @@ class ItemChange(NamedTuple):
     comments: Sequence[Objection]
 
 
-def collapse_whitespace(text: str) -> str:
-    """Replace each run of whitespace with one space, and strip both ends."""
-    return " ".join(text.split())
-
-
 def is_comment_requested(poll: Poll, choice: ObjectionKindChoice | None) -> bool:
     """Return whether a submission is a comment. A call to the public has no vote to object in."""
     return poll.is_open_call or choice is ObjectionKindChoice.COMMENT

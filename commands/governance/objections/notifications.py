@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
-from itertools import groupby, islice
 
 from bot.contracts.interactions import MessageContent
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
@@ -26,7 +25,7 @@ from storage.objections.objections import Objection, ObjectionStatus, ResponseDi
 from storage.session import UnitOfWork
 
 MAX_OBJECTIONS_READ = 200
-"""Limits on inbox items of one kind, and on the objections that are read in order to group them by poll."""
+"""The most objections that are read in order to find those that an edit concerns."""
 
 
 def list_unanswered_comment_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -41,19 +40,12 @@ def list_unanswered_comment_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 
 def list_unanswered_objection_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     """Yield inbox items for the objections and guests' comments that the caller should respond to."""
-    tx = ctx.tx
-    person_id = ctx.person_id
-    by_poll = groupby(
-        objections.list_to_answer(tx, person_id, max(MAX_OBJECTIONS_READ, ctx.inbox_limit)),
-        lambda objection: objection.poll_id,
-    )
-    for _, poll_objections in islice(by_poll, ctx.inbox_limit):
-        for objection in poll_objections:
-            yield (
-                cards.render_emailed_comment_response_request(objection, can_escalate=_can_escalate(ctx, objection))
-                if objection.mailing_list_post
-                else cards.render_response_request(objection)
-            )
+    for objection in objections.list_to_answer(ctx.tx, ctx.person_id, ctx.inbox_limit):
+        yield (
+            cards.render_emailed_comment_response_request(objection, can_escalate=_can_escalate(ctx, objection))
+            if objection.mailing_list_post
+            else cards.render_response_request(objection)
+        )
 
 
 def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:

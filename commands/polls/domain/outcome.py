@@ -116,7 +116,7 @@ class PollOutcome:
 
     @property
     def label_as_sentence(self) -> LazyText:
-        """The label as a sentence, for lists: "Passed."."""
+        """The label with a full stop, for lists."""
         return Text("{word}.", word=self.standalone_label)
 
     @property

@@ -41,11 +41,6 @@ class BallotPaper:
     """The facilitator who fills it in for them, if any."""
 
     @property
-    def text_digest(self) -> str:
-        """The digest of the text to which the vote applies."""
-        return self.poll.current_text_digest
-
-    @property
     def previous_choice(self) -> str | None:
         """Their earlier choice, if it still counts and may be shown."""
         return self.voter.choice if self.voter.has_voted and self.voter.choice else None

@@ -46,7 +46,7 @@ async def test_each_method_has_its_ballot_and_totals(
     paper = (await run_query(ana, "polls/{poll}", poll="P-1"))["ballot_paper"]
     choices, ratings = (" ".join(choice["key"] for choice in paper[name]) for name in ("choices", "ratings"))
     assert (paper["type"], choices, ratings, len(paper["shortcuts"]), paper["budget"], paper["max_choices"]) == offered
-    assert (paper["reason"], paper["items"]) == ("optional", [])
+    assert paper["reason"] == "optional"
 
     for member in members:
         await member.send(f'/vote P-1 "{vote}"')

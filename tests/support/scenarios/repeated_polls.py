@@ -30,6 +30,7 @@ SETTINGS = {
         f"method:ranked {_OPTIONS} rule:debian threshold:3:1",
         f"method:dots {_OPTIONS} budget:7",
         "method:hum",
+        f"method:score {_OPTIONS}",
         "method:answers",
         'method:availability options:"20 december 10:00-11:30 | 21 december 10:00-11:30"',
     ],

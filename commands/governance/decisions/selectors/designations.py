@@ -162,7 +162,12 @@ def _parse_designation(ctx: Context, poll: Poll, raw: str) -> str:
         None,
     )
     if chosen is None:
-        raise _make_unknown_designation_error(raw, designations)
+        text = Text(
+            "“{input}” is not a valid outcome for this poll. The possible outcomes are {outcomes}.",
+            input=raw,
+            outcomes=join_and(*map(format_consensus_level, designations)),
+        )
+        raise invalid_argument_error("designation", text)
     if reason := find_designation_exclusion_reason(chosen, designations, determination.collect_evidence(ctx.tx, poll)):
         outcome = format_consensus_level(chosen)
         text = Text("The outcome cannot be recorded as “{outcome}”. {reason}", outcome=outcome, reason=reason)
@@ -172,12 +177,3 @@ def _parse_designation(ctx: Context, poll: Poll, raw: str) -> str:
             raise CommandError(text, buttons=list_vote_buttons(poll))
         raise invalid_argument_error("designation", text)
     return chosen
-
-
-def _make_unknown_designation_error(raw: str, designations: Sequence[str]) -> CommandError:
-    text = Text(
-        "“{input}” is not a valid outcome for this poll. The possible outcomes are {outcomes}.",
-        input=raw,
-        outcomes=join_and(*map(format_consensus_level, designations)),
-    )
-    return invalid_argument_error("designation", text)

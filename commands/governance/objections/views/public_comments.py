@@ -119,8 +119,8 @@ def render_disposition_button(poll: Poll, page: int = 1) -> Block:
     return ButtonRow((button_for(label, partial(ShowCommentDisposition, poll=poll, page=page), poll.group_id),))
 
 
-def make_disposition_row(comment: Objection) -> tuple[LazyText, LazyText]:
-    """Return a row of the disposition of comments: the comment and the response."""
+def _format_disposition(comment: Objection) -> LazyText:
+    """Format a comment with its response."""
     disposition: LazyText = Text("No response yet.")
     if comment.state == ObjectionStatus.RESPONSE_WITHHELD:
         disposition = Text("The response will be published once all comments have been addressed.")
@@ -130,7 +130,7 @@ def make_disposition_row(comment: Objection) -> tuple[LazyText, LazyText]:
             Text("The text will be changed.") if changes else Text("The text will not be changed."),
             format_text_or_erased_placeholder(comment.response),
         )
-    return format_comment(comment), disposition
+    return join_lines(format_comment(comment), disposition)
 
 
 # Inbox items
@@ -215,5 +215,5 @@ def render_disposition(poll: Poll, counts: CommentCounts, accepted_count: int, s
     if shown:
         responses = format_comment_response_counts(counts.answered_count, accepted_count, counts.unanswered_count)
         summary.append(with_label(Text("Responses:"), responses))
-    rows = [join_lines(*make_disposition_row(comment)) for comment in shown]
+    rows = [_format_disposition(comment) for comment in shown]
     return Reply.from_parts(Heading(COMMENT_DISPOSITION_PAGE_TITLE), join_lines(*summary), rows)
