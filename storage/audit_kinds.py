@@ -87,10 +87,6 @@ class ElectionAudit(AuditKind):
     CANDIDATE_WITHDRAWN = "election.candidate_withdrawn"
     SEAT_ASSIGNED = "election.seat_assigned"
     TERM_ENDED = "election.term_ended"
-    VACANCY_OFFERED = "election.vacancy_offered"
-    VACANCY_DECLINED = "election.vacancy_declined"
-    VACANCY_FILLED = "election.vacancy_filled"
-    OFFER_EXPIRED = "election.offer_expired"
     NOMINATED = "election.nominated"
     NOMINATION_DECLINED = "election.nomination_declined"
 

@@ -1,1 +1,1 @@
-"""Elections: nominations, the vote and vacancies."""
+"""Elections: nominations, the vote and seating the winners."""

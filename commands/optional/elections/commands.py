@@ -12,8 +12,8 @@ from bot.i18n import Text
 from storage.polls.polls import Poll
 
 MAX_SEATS = 25
-ELECTION_JOB_GROUP_ENTITY_TYPE = "group with terms"
-"""The entity type that the election jobs take as their subject."""
+ELECTION_GROUP_ENTITY_TYPE = "group with terms"
+"""The entity type under which elections add to the details of their polls."""
 
 _POLL_PARAM = EntityParam("poll", description=Text("the election, such as P-1"))
 

@@ -16,9 +16,9 @@ from bot.i18n import ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.common.delivery import forecast, policies
-from commands.optional.elections import forms, permissions, selectors, views
+from commands.optional.elections import forms, permissions, views
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
-from commands.optional.elections.services import candidacy, new_election, vacancies
+from commands.optional.elections.services import candidacy, new_election
 from commands.optional.elections.services.candidacy import Withdrawal
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.voting import NominateCandidate
@@ -49,12 +49,12 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
 
 
 @router.command(
-    guards={"poll": permissions.require_nominations_open_or_seat_offer},
+    guards={"poll": permissions.require_nominations_open},
     is_implied_target=partial(passes_guard, permissions.require_nominations_open),
     customize_form=forms.customize_candidacy_form,
 )
-def stand_nominate_or_accept_seat(ctx: Context, command: NominateCandidate) -> Reply:
-    """Nominate the person who is named. Without one, stand for election or accept a vacant seat."""
+def nominate_candidate(ctx: Context, command: NominateCandidate) -> Reply:
+    """Nominate the person who is named. Without one, stand for election."""
     poll = command.poll
     if command.other and command.who is None:
         raise FormRequired(NominateCandidate.path)
@@ -65,9 +65,6 @@ def stand_nominate_or_accept_seat(ctx: Context, command: NominateCandidate) -> R
             ctx, [member.participant_number], policies.CANDIDACY, deadline=poll.closes_at
         )
         return Reply(notified.confirm(confirmation))
-    if offer := selectors.find_own_seat_offer(ctx, poll):
-        election = vacancies.accept_vacancy(ctx, poll, offer)
-        return Reply.from_text(Text("Your role is {role}.", role=views.format_elected_role_and_term_end(election)))
     candidacy.add_candidacy(ctx, poll, command.statement)
     return views.render_candidacy_saved(poll)
 
@@ -79,16 +76,12 @@ def undo_withdrawal(ctx: Context, saved: Withdrawal) -> Reply:
 
 
 @router.command(
-    guards={"poll": permissions.require_can_withdraw},
-    suggestion_filters={"poll": selectors.is_poll_open_or_offering_caller_a_seat},
+    guards={"poll": permissions.get_withdrawable_candidate},
     undo=undo_withdrawal,
 )
 def withdraw_candidacy(ctx: Context, command: WithdrawCandidacy) -> Reply:
-    """Withdraw from an election, or decline a nomination or a vacant seat."""
+    """Withdraw from an election, or decline a nomination."""
     poll = command.poll
-    if offer := selectors.find_own_seat_offer(ctx, poll):
-        vacancies.decline_vacancy(ctx, poll, offer)
-        return Reply.from_text(Text("You have declined the vacant seat."))
     candidate = permissions.get_withdrawable_candidate(ctx, poll)
     if not candidate.has_unanswered_nomination:
         poll = candidacy.withdraw_candidate(ctx, poll, candidate)

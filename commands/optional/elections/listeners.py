@@ -11,7 +11,7 @@ from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.common.offices.elections import get_latest_election_poll
 from commands.optional.elections import domain, permissions, views
-from commands.optional.elections.services import new_election, results, vacancies
+from commands.optional.elections.services import new_election, results
 from commands.polls.domain.events import BindingPollEnded, BindingPollExtending
 from commands.polls.selectors.charter_limits import get_min_poll_duration
 from commands.polls.services.notices import refresh_poll_card
@@ -71,15 +71,13 @@ def require_valid_extension(ctx: Context, event: BindingPollExtending) -> None:
 def refresh_elections_after_membership_change(
     ctx: Context, event: MemberLeft | MembersChanged | MembersRemoved
 ) -> None:
-    """Update the cards that name these members, and the offers of vacant seats."""
+    """Update the cards that name these members."""
     changed: Sequence[ParticipantNumber] = (
         (event.participant_number,) if isinstance(event, MemberLeft) else event.participant_numbers
     )
     for election in elections.list_with_unexpired_terms(ctx.tx, ctx.group.id, ctx.now):
         poll = get_latest_election_poll(ctx.tx, election.id)
-        if poll.ended_at is not None:
-            vacancies.update_seat_offers(ctx, election)
-        elif any(
+        if poll.ended_at is None and any(
             candidate.participant_number in changed for candidate in elections.list_candidates(ctx.tx, election.id)
         ):
             refresh_poll_card(ctx.tx, poll)

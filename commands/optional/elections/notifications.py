@@ -1,4 +1,4 @@
-"""Inbox items about nominations, vacancies, expired terms and exceeded seat limits."""
+"""Inbox items about nominations."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from bot.blocks import Button
-from bot.domain.members import SEAT_OFFER_ACCEPTANCE_PERIOD
 from bot.framework.inbox import InboxItem
 from commands.common.context import Context
 from commands.common.offices.elections import get_latest_election_poll
@@ -19,11 +18,10 @@ from storage.session import UnitOfWork
 
 
 def list_election_inbox_items(ctx: Context) -> Iterator[InboxItem]:
-    """Yield the caller's nominations, invitations to stand and vacancies, from all their groups."""
+    """Yield the caller's nominations and invitations to stand, from all their groups."""
     for election in elections.list_with_unexpired_terms_for_person(ctx.tx, ctx.person_id, ctx.now):
         yield from _list_nominations(ctx, election)
         yield from _list_calls_to_stand(ctx, election)
-        yield from _list_vacancy_items(ctx, election)
 
 
 def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
@@ -59,31 +57,6 @@ def _list_calls_to_stand(ctx: Context, election: Election) -> Iterable[InboxItem
         own_candidate.status == CandidateStatus.NOT_STANDING and not own_candidate.has_unanswered_nomination
     ):
         yield views.render_invitation_to_stand_for_election(poll)
-
-
-def _list_vacancy_items(ctx: Context, election: Election) -> Iterator[InboxItem]:
-    """Yield the offer of a vacant seat for its recipient, and a notice of it for coordinators."""
-    tx = ctx.tx
-    candidates = elections.list_candidates(tx, election.id)
-    offered = [candidate for candidate in candidates if candidate.status == CandidateStatus.OFFERED_VACANCY]
-    member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id) if offered else None
-    if member is None or not member.is_active:
-        return
-    poll = get_latest_election_poll(tx, election.id)
-    for leaver, successor in zip(
-        selectors.list_winners_who_vacated_seat(tx, election, candidates), offered, strict=False
-    ):
-        deadline = min((successor.offered_at or ctx.now) + SEAT_OFFER_ACCEPTANCE_PERIOD, election.term_ends_at)
-        if successor.participant_number == member.participant_number:
-            yield views.render_seat_offer(poll, election, deadline)
-        elif member.is_coordinator:
-            later = candidates[candidates.index(successor) + 1 :]
-            tied = [
-                candidate.participant.name
-                for candidate in later
-                if candidate.rank == successor.rank and candidate.status == CandidateStatus.STANDING
-            ]
-            yield views.render_vacancy_notice(poll, leaver, successor, tied)
 
 
 def list_new_election_buttons(tx: UnitOfWork, group_id: int) -> list[Button]:

@@ -48,7 +48,6 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
                 statement=(ctx.localize_optional(candidate.visible_statement)) if is_member else None,
                 is_elected=candidate.status == CandidateStatus.ELECTED,
                 has_withdrawn=candidate.status == CandidateStatus.WITHDRAWN or not (candidate.role or candidate.rank),
-                has_filled_vacancy=candidate.status == CandidateStatus.FILLED_VACANCY,
             )
             for candidate in candidates
         ],

@@ -21,7 +21,6 @@ class Candidate(Schema):
     """Null for viewers outside the group."""
     is_elected: bool
     has_withdrawn: bool
-    has_filled_vacancy: bool
 
 
 class Stage(Schema):
@@ -46,6 +45,6 @@ class Election(Schema):
     outgoing: list[PersonRef]
     """The holders whose terms end with this election. Empty once the poll has ended."""
     candidates: list[Candidate]
-    """In the order of any result."""
+    """The winners come first."""
     stages: list[Stage]
     actions: list[Action]

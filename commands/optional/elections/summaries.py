@@ -53,9 +53,7 @@ def list_election_buttons(
             )
         )
         buttons.append(views.make_nominate_button(poll))
-    if is_member and selectors.find_own_seat_offer(ctx, poll):
-        buttons += views.make_accept_and_decline_buttons(poll)
-    elif is_member and passes_guard(permissions.get_withdrawable_candidate, ctx, poll):
+    if is_member and passes_guard(permissions.get_withdrawable_candidate, ctx, poll):
         is_nominated = permissions.get_withdrawable_candidate(ctx, poll).has_unanswered_nomination
         buttons.append(views.make_decline_button(latest) if is_nominated else views.make_withdraw_button(latest))
     if latest.id != poll.id:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
-from datetime import datetime
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, Quote, StatusLine
@@ -65,15 +64,8 @@ def make_nominate_button(poll: Poll) -> Button:
 
 
 def make_decline_button(poll: Poll) -> Button:
-    """Make the button that declines a nomination or a vacant seat."""
+    """Make the button that declines a nomination."""
     return button_for(Text("Decline"), partial(WithdrawCandidacy, poll=unparsed(poll.key)), poll.group_id)
-
-
-def make_accept_and_decline_buttons(poll: Poll) -> tuple[Button, ...]:
-    """Return the buttons that answer a nomination or the offer of a vacant seat."""
-    return button_for(
-        Text("Accept"), partial(NominateCandidate, poll=unparsed(poll.key)), poll.group_id
-    ), make_decline_button(poll)
 
 
 def make_withdraw_button(poll: Poll) -> Button:
@@ -125,21 +117,19 @@ def format_single_candidate_question(candidate_names: Sequence[str], election: E
 
 
 def list_shown_candidates(entries: Sequence[Candidate], *, is_over: bool) -> list[Candidate]:
-    """List the candidates who are standing or were on the ballot, in order of any result."""
+    """List the candidates who are standing or were on the ballot, winners first."""
     listed = (entry for entry in entries if entry.option_number or (entry.is_standing and not is_over))
     return sorted(listed, key=lambda candidate: candidate.rank or math.inf)
 
 
 def render_candidates(entries: Sequence[Candidate], *, with_statements: bool, is_over: bool) -> Iterator[Block]:
-    """Render a paragraph for each candidate who is standing or was on the ballot, in order of any result."""
+    """Render a paragraph for each candidate who is standing or was on the ballot, winners first."""
     for candidate in list_shown_candidates(entries, is_over=is_over):
         notes: list[TextArg] = [candidate.organization] if candidate.organization else []
         if candidate.term_number > 1:
             notes.append(format_term_number(candidate.term_number))
         if candidate.status == CandidateStatus.WITHDRAWN or not (candidate.role or candidate.rank):
             notes.append(Text("no longer a candidate"))
-        if candidate.status == CandidateStatus.FILLED_VACANCY:
-            notes.append(Text("later filled a vacancy"))
         name = Bold(format_name_or_placeholder(candidate.participant.name))
         title = Text("{name}: {term}.", name=name, term=join_commas(notes)) if notes else Text("{name}", name=name)
         yield Paragraph(
@@ -186,9 +176,10 @@ def render_invitation_to_stand_for_election(poll: Poll) -> InboxItem:
 
 def render_nomination_inbox_item(poll: Poll, seq: int, nominator: str, reason: str) -> InboxItem:
     """Render the inbox item that asks a nominee to accept. `seq` identifies the nomination's audit entry."""
+    accept = button_for(Text("Accept"), partial(NominateCandidate, poll=unparsed(poll.key)), poll.group_id)
     return InboxItem(
         verbatim_text(poll.question),
-        make_accept_and_decline_buttons(poll),
+        (accept, make_decline_button(poll)),
         lead=Text("Accept or decline by {closes}", closes=ShortDateTime(poll.closes_at)),
         news=Text("{name} has nominated you.", name=format_name_or_placeholder(nominator)),
         note=Quote(reason) if reason else None,
@@ -196,52 +187,6 @@ def render_nomination_inbox_item(poll: Poll, seq: int, nominator: str, reason: s
         group_id=poll.group_id,
         version=make_version(seq, poll.closes_at),
         due_at=poll.closes_at,
-        policy=policies.CANDIDACY,
-        short_id=poll.short_id,
-    )
-
-
-def render_vacancy_notice(poll: Poll, leaver: Candidate, successor: Candidate, tied: Sequence[str]) -> InboxItem:
-    """Render the inbox item that informs coordinators of a vacancy. `tied` names others of the successor's rank."""
-    text: LazyText = Text(
-        "{member} has vacated a seat. It has been offered to the runner-up, {name}.",
-        member=format_name_or_placeholder(leaver.participant.name),
-        name=Bold(successor.participant.name),
-    )
-    if tied:
-        tie = Text(
-            "{name} was tied with {names}, but takes priority for having become a candidate first.",
-            name=successor.participant.name,
-            names=join_and(*tied),
-        )
-        text = join_lines(text, tie)
-    return InboxItem(
-        verbatim_text(poll.question),
-        (make_details_button(poll),),
-        lead=Text("A seat is vacant"),
-        news=text,
-        policy=policies.NOTICE,
-        key=f"{poll.key} {successor.participant_number}",
-        group_id=poll.group_id,
-        version=make_version(leaver.participant_number),
-        short_id=poll.short_id,
-    )
-
-
-def render_seat_offer(poll: Poll, election: Election, deadline: datetime) -> InboxItem:
-    """Render the inbox item that offers a vacant seat."""
-    return InboxItem(
-        verbatim_text(poll.question),
-        make_accept_and_decline_buttons(poll),
-        lead=Text("Accept or decline by {closes}", closes=ShortDateTime(deadline)),
-        news=Text(
-            "As the runner-up, you have been offered a vacant seat: {seat}.",
-            seat=format_elected_role_and_term_end(election),
-        ),
-        key=f"{poll.key} offer",
-        group_id=poll.group_id,
-        version=make_version(deadline),
-        due_at=deadline,
         policy=policies.CANDIDACY,
         short_id=poll.short_id,
     )

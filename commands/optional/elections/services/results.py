@@ -7,7 +7,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from bot.domain.audit_chain import AuditKind
 from bot.domain.members import Role
 from bot.errors import CommandError
 from bot.framework.events import MembersChanged
@@ -94,26 +93,17 @@ def open_vote(ctx: Context, call: Poll, election: Election) -> None:
 
 
 def seat_winners(ctx: Context, event: BindingPollEnded, election: Election) -> None:
-    """Seat the winners, rank the runners-up and end the outgoing holders' terms.
-
-    A winner who left before a tiebreak leaves a vacancy, like anyone who leaves early.
-    """
+    """Seat the winners, and end the outgoing holders' terms."""
     tx = ctx.tx
     poll = event.poll
     candidates = elections.list_candidates(tx, election.id)
     by_option = {candidate.option_number - 1: candidate for candidate in candidates if candidate.option_number}
     winners = _get_winners(ctx, event, election, by_option)
     outgoing = [candidate for candidate in candidates if candidate.is_term_at_stake and candidate not in winners]
-    for candidate in outgoing:  # Before this election has runners-up, so that only earlier ones are affected.
-        elections.forfeit_vacancy_offers(tx, election.group_id, candidate.participant_number, election.role)
-    for rank, tied in enumerate(event.runner_up_index_tiers, len(winners) + 1):
-        for index in tied:
-            by_option[index].rank = rank
     for rank, candidate in enumerate(winners, 1):
-        award_seat(ctx, poll, election, candidate, ElectionAudit.SEAT_ASSIGNED)
+        _award_seat(ctx, poll, election, candidate)
         candidate.status = CandidateStatus.ELECTED
         candidate.rank = rank
-        candidate.has_seat = True
     for candidate in outgoing:
         _end_term(ctx, poll, election, candidate)
     for index in event.seat_limited_option_indexes:
@@ -142,34 +132,25 @@ def _get_winners(
     return winners
 
 
-def award_seat(ctx: Context, poll: Poll, election: Election, candidate: Candidate, kind: AuditKind) -> int | None:
-    """Log a candidate's election, give them the seat's role unless theirs is higher, and notify them.
-
-    Returns:
-        The number of the audit entry, which is of this `kind`, or None if the candidate has left.
-    """
+def _award_seat(ctx: Context, poll: Poll, election: Election, candidate: Candidate) -> None:
+    """Log a candidate's election, give them the seat's role unless theirs is higher, and notify them."""
     member = memberships.find_by_number(ctx.tx, election.group_id, candidate.participant_number)
     if member is None:
-        return None
+        return
     votes = (
         member.can_vote
         or election.role is Role.MEMBER
         or voter_rolls.find_by_number(ctx.tx, poll.id, member.participant_number) is not None
     )
     office = Office(election.role, election.term_ends_at, votes)
-    entry = audit.log_event(
-        ctx, kind, poll, {"participant": member.participant_number, **office.audit_facts}, actor=None
-    )
+    facts = {"participant": member.participant_number, **office.audit_facts}
+    audit.log_event(ctx, ElectionAudit.SEAT_ASSIGNED, poll, facts, actor=None)
     if member.role.rank <= election.role.rank:
         office_changes.change_office(ctx, member, office, poll)
-    return entry
 
 
 def disqualify_rejected(ctx: Context, election: Election) -> None:
-    """Disqualify the outgoing officers who stood and were not re-elected, so that no appointment renews them.
-
-    They also lose any claim to a vacant seat of that role.
-    """
+    """Disqualify the outgoing officers who stood and were not re-elected, so that no appointment renews them."""
     if not _is_for_officers(election):
         return
     for candidate in elections.list_candidates(ctx.tx, election.id):
@@ -179,7 +160,6 @@ def disqualify_rejected(ctx: Context, election: Election) -> None:
             and (member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant_number))
         ):
             office_changes.disqualify_member(ctx, member, election.role, election.term_ends_at)
-            elections.forfeit_vacancy_offers(ctx.tx, election.group_id, candidate.participant_number, election.role)
 
 
 def _is_for_officers(election: Election) -> bool:
@@ -242,4 +222,3 @@ def _end_term(ctx: Context, poll: Poll, election: Election, candidate: Candidate
         candidate.has_term_ended = True
         facts = {"participant": member.participant_number, **Office.after_term(member).audit_facts}
         audit.log_event(ctx, ElectionAudit.TERM_ENDED, poll, facts, actor=None)
-    elections.clear_held_seats(tx, member.group_id, member.participant_number)

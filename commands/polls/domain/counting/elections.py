@@ -33,8 +33,6 @@ class ElectionResult:
     """Debian method: each option with the ballots that rank it above and below the default option, best first."""
     has_default_option_won: bool = False
     """Whether the Debian method's default option won, so that nothing is adopted."""
-    keys_tied_with_previous: tuple[str, ...] = ()
-    """The runners-up that rank equally with the option listed before them."""
     passed_over_keys: tuple[str, ...] = ()
     """The runners-up that would have been elected but for a seat limit."""
 
@@ -78,12 +76,7 @@ def count_election(
     runners_up = tuple(option for option in map(format_option_key, _rank_options(tally)) if option not in winners)
     tied = tuple(map(format_option_key, tally.tied_options))
     if rules.tally_method is not TallyMethod.DEBIAN:
-        return ElectionResult(
-            winners,
-            tied,
-            runners_up,
-            keys_tied_with_previous=_list_tied_with_previous(tally.ranking, tally.elected_and_tied_options),
-        )
+        return ElectionResult(winners, tied, runners_up)
     return ElectionResult(
         winners,
         tied,
@@ -114,12 +107,10 @@ def _fill_seats(order: Sequence[Sequence[int]], rules: PollRules, draw_order: Se
             break
         winners += eligible
     runners_up = (option for tier in order for option in tier if option not in winners)
-    tied_with_previous = _list_tied_with_previous(order, winners)
     return ElectionResult(
         tuple(map(format_option_key, winners)),
         tuple(map(format_option_key, tied)),
         tuple(map(format_option_key, runners_up)),
-        keys_tied_with_previous=tied_with_previous,
         passed_over_keys=tuple(map(format_option_key, passed_over)),
     )
 
@@ -147,11 +138,6 @@ def list_pairwise_results(
         (pair.winner_index, pair.loser_index, pair.winner_votes, pair.loser_votes)
         for pair in make_pairwise_matrix(profile).list_results()
     )
-
-
-def _list_tied_with_previous(order: Iterable[Sequence[int]], winners: Sequence[int]) -> tuple[str, ...]:
-    unelected_tiers = ([option for option in tier if option not in winners] for tier in order)
-    return tuple(format_option_key(option) for tier in unelected_tiers for option in tier[1:])
 
 
 def _compare_with_default(tally: Tally) -> tuple[tuple[str, int, int], ...]:

@@ -246,26 +246,6 @@ async def test_a_nominator_is_told_if_the_nominee_gets_no_message(
     assert warning in (await tea.send("ana", "/election nominate @ben")).text
 
 
-@pytest.mark.parametrize(
-    ("term_end", "deadline", "reminder"),
-    [("2028-12-31", "Thu 24 Dec", "Wed 23 09:00"), ("2026-12-18", "Fri 18 Dec", "Thu 17 09:00")],
-)
-async def test_the_offer_of_a_vacant_seat_has_a_reminder(
-    tea: ChatAndEmailWorld, term_end: str, deadline: str, reminder: str
-) -> None:
-    await tea.send("cleo", '/member join "government"')
-    await tea.send("ana", f'/election open "Who?" facilitator until:{term_end} closes:"in 2 days"')
-    for name in ("ben", "cleo"):
-        await tea.send(name, '/election nominate P-1 "I stand."')
-    await advance_to(tea, 3, 12)
-    for name in ("ana", "ben", "cleo"):
-        await tea.send(name, '/poll vote P-2 "ben > cleo"')
-    await advance_to(tea, 10, 12)
-    await tea.send("ben", "/member resign")
-    await advance_to(tea, 31)
-    assert tea.list_times("cleo", f"Accept or decline by {deadline}") == ["Thu 10 12:02", reminder]
-
-
 async def test_a_recall_is_announced_at_once_to_its_parties_and_daily_to_all_voters(
     tea: ChatAndEmailWorld,
 ) -> None:

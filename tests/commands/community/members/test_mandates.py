@@ -219,7 +219,6 @@ async def test_recalled_facilitator_can_only_return_by_vote(world: World, steeri
     await cast_ballots("P-4", "yes", ben, chi, dan, eve)
     await advance_past_poll(world)
     assert f"{(await read_memberships(world))['eve'].term_ends_at:%F}" == "2028-12-31", "the rest of the term"
-    assert "vacant" not in await read_reply(fay, "/inbox")
 
     await read_refusal(ana, "/member role @gus facilitator")
     await read_refusal(ana, "/member role @gus coordinator")

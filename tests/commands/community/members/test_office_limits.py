@@ -94,16 +94,11 @@ async def test_recalled_holder_can_be_appointed_under_a_new_account(world: World
     await ana.send("/member add @gustav role:facilitator")
 
 
-async def test_coordinators_appoint_further_facilitators_and_remove_a_runner_up(
-    world: World, steering_group: list[Actor]
-) -> None:
-    ana, *_, fay, gus = steering_group
+async def test_coordinators_appoint_further_facilitators(world: World, steering_group: list[Actor]) -> None:
+    ana, *_ = steering_group
     await elect_gus(world, "facilitator")
     await ana.send("/member role @ben facilitator")
     assert await list_holders(world, Role.FACILITATOR) == {"ben", "gus"}
-    await ana.send('/member remove @fay "Rival"')
-    await gus.send("/member resign")
-    await read_refusal(fay, "/election nominate P-3")
 
 
 async def test_non_candidate_facilitator_enters_the_tiebreak_numbers(world: World, steering_group: list[Actor]) -> None:

@@ -460,24 +460,6 @@ async def test_a_snap_election_does_not_reverse_a_recall(world: World, steering_
     await open_nominations(ana, gus, role="facilitator", poll="P-6")
 
 
-@pytest.mark.parametrize("is_contested", [False, True])
-async def test_an_earlier_election_does_not_return_a_defeated_incumbent(
-    world: World, steering_group: list[Actor], is_contested: bool
-) -> None:
-    ana, ben, chi, dan, eve, fay, gus = steering_group
-    await elect_gus(world, "facilitator")
-    await ana.send("/member role @fay facilitator until:2027-03-31")
-    await open_nominations(ana, fay, *([chi] if is_contested else []), role="facilitator", poll="P-4")
-    await advance_past_poll(world)
-    await cast_ballots("P-5", "chi > fay" if is_contested else "no", ben, chi, dan, eve)
-    await advance_past_poll(world)
-    await gus.send("/member resign")
-    await read_refusal(fay, "/election nominate P-3")
-    if is_contested:  # In the later election she is still the runner-up.
-        await chi.send("/member resign")
-        await fay.send("/election nominate P-5")
-
-
 @pytest.mark.parametrize("preset", mark_slow(PRESETS, except_for=("majority", "gnso-council")))
 async def test_members_recall_and_elect_under_every_preset(world: World, preset: str) -> None:
     ana, ben, chi, *_ = actors = world.get_actors(*STEERING_NAMES)

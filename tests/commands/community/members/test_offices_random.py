@@ -448,10 +448,7 @@ class AttackHistory:
             self.log.append(f"{name}: {line}")
         assert result.error_code is not ErrorCode.INTERNAL_ERROR, self.explain("The bot failed.")
         entries = await self.world.read_db(lambda tx: list(audit.iter_entries(tx, 1, before.last_entry)))
-        by_vote = any(
-            entry.kind in ("office.changed_by_vote", "election.seat_assigned", "election.vacancy_filled")
-            for entry in entries
-        )
+        by_vote = any(entry.kind in ("office.changed_by_vote", "election.seat_assigned") for entry in entries)
         if not by_vote:
             self._check_mandates(before, name)
             self._check_coordinators(before, name)

@@ -27,7 +27,9 @@ from tests.support.scenarios.poll_group import list_audit_facts
 DRAW_SEED = "3 7 21 31"
 
 
-async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World, snapshot: SnapshotAssertion) -> None:
+async def test_election_runs_from_nominations_to_an_appointment_to_a_vacant_seat(
+    world: World, snapshot: SnapshotAssertion
+) -> None:
     ana, ben, chi, dan, eve, fay = await import_electorate(world, "ben", "chi", "dan", "eve", "fay")
     await ana.send('/member role @ben coordinator until:"31 january 2027"')
     await ana.send('/member role @eve coordinator until:"31 january 2027"')
@@ -62,12 +64,9 @@ async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World,
     assert [entry["participant"] for entry in await list_audit_facts(world, "election.term_ended")] == [5]
 
     await chi.send("/member leave")
-    assert "offered to the runner-up, dan" in (await ana.send("/inbox")).text
-    await eve.send("/election nominate P-2", expect="refusal")  # Nobody has asked her.
-    await dan.send("/inbox")
-    await dan.click("Accept")
+    await dan.send("/election nominate P-2", expect="refusal")
+    await ben.send('/member role @dan coordinator until:"31 december 2028"')
     assert (await get_term_ends(world, Role.COORDINATOR))["dan"] == "2028"
-    assert "offered" not in (await ana.send("/inbox")).text
 
 
 @pytest.mark.parametrize(("change", "expected"), [("", ("member", 2)), ("coordinator seats:1", ("coordinator", 1))])
@@ -259,24 +258,6 @@ async def test_candidates_for_a_single_stakeholder_seat_are_ranked(world: World)
     await world.advance(hours=1)
     await cast_election_votes("chi > ben", ana, eve)
     assert (await world.advance(hours=1)).get_poll_outcome().startswith("Elected: chi.")
-
-
-@pytest.mark.parametrize("seats", [1, 2])
-async def test_vacancy_goes_to_the_earliest_nominated_of_tied_runners_up(world: World, seats: int) -> None:
-    ana, ben, chi, dan, eve = await import_electorate(world, "ben", "chi", "dan", "eve")
-    await ana.send(OPEN_ELECTION_LINE.replace("seats:2", f"seats:{seats}"))
-    await nominate_selves(ben, *[chi][: seats - 1], eve)
-    await world.advance(minutes=1)
-    await nominate_selves(dan)
-    await world.advance(hours=1)
-    first = " > ".join(("ben", "chi")[:seats])
-    await cast_election_votes(f"{first} > dan > eve", ana, ben)
-    await cast_election_votes(f"{first} > eve > dan", chi, dan)
-    await world.advance(hours=1)
-    await ben.send("/member leave")
-    assert "eve was tied with dan, but takes priority for having become a candidate first." in " ".join(
-        (await ana.send("/inbox")).text.split()
-    )
 
 
 async def test_erased_candidates_name_is_removed_everywhere(world: World) -> None:

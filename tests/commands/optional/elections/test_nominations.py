@@ -1,12 +1,9 @@
-"""Nominations, uncontested elections, counts and vacancies."""
+"""Nominations, uncontested elections and counts."""
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 
-from bot.contracts.auth import AuthLevel
 from bot.contracts.interactions import Form
 from bot.domain.members import Role
 from tests.support.harness import Actor, World
@@ -21,7 +18,6 @@ from tests.support.scenarios.offices import (
     read_reply,
 )
 from tests.support.scenarios.poll_group import send_batch
-from tests.support.snapshot import cached_setup
 
 
 async def test_nominee_is_asked_privately_and_can_accept_or_decline(steering_group: list[Actor]) -> None:
@@ -103,9 +99,6 @@ async def test_uncontested_election_decides_each_candidate_separately(
     outcome = (await advance_past_poll(world)).get_poll_outcome()
     assert await list_holders(world, Role.FACILITATOR) == elected
     assert ("1 seat remains vacant." in outcome) is (len(elected) == 1)
-    if elected == {"ben"}:
-        await ben.send("/member resign")
-        assert "vacant" not in await read_reply(chi, "/inbox"), "somebody who was rejected is no runner-up"
 
 
 async def test_uncontested_ballot_can_reject_all_candidates(world: World, steering_group: list[Actor]) -> None:
@@ -165,93 +158,12 @@ async def test_count_is_shown_only_with_at_least_five_secret_ballots(
     assert ("Vote totals are withheld" in details) is (ballots < 5)
 
 
-# Vacancies
-
-
-@cached_setup
-async def elect_with_affiliation_limit(world: World) -> list[Actor]:
-    """Elect Dan, Eve and Gus in P-2. Fay of Acme was passed over, and Ana came last."""
-    chi, *others = people = world.get_actors("chi", "dan", "eve", "fay", "gus", "ana")
-    await chi.send('/group create "Steering" zone:UTC stakeholders:none')
-    await chi.send('/member import "@ana,,,,Gov | @dan,,,,Acme | @eve,,,,Acme | @fay,,,,Acme | @gus,,,,Cord"')
-    await open_nominations(chi, *others, role="facilitator", options="seats:3 per_organisation:2", poll="P-1")
-    await advance_past_poll(world)
-    await cast_ballots("P-2", "dan > eve > fay > gus > ana", *people)
-    outcome = (await advance_past_poll(world)).get_poll_outcome()
-    assert outcome.startswith("Elected: dan, eve and gus.")
-    assert "fay was not elected because Acme has reached its limit of 2 seats." in outcome
-    return people
-
-
-async def test_api_token_cannot_accept_a_vacant_seat(world: World) -> None:
-    _, dan, _, fay, *_ = await elect_with_affiliation_limit(world)
-    await dan.send("/member leave")
-    request = fay.make_request("/election nominate P-2")
-    with_token = replace(request.platform_info, auth_level=AuthLevel.WRITE_TOKEN)
-
-    refused = await fay.submit_request(replace(request, platform_info=with_token), expect="refusal")
-
-    assert "An API token cannot change a membership." in refused.text
-    assert await list_holders(world, Role.FACILITATOR) == {"eve", "gus"}
-
-
-async def test_vacancy_is_offered_in_the_order_of_the_vote(world: World) -> None:
-    chi, dan, _, fay, _, ana = await elect_with_affiliation_limit(world)
-    await dan.send("/member leave")
-    inbox = await read_reply(chi, "/inbox")
-    assert "dan has vacated a seat. It has been offered to the runner-up, fay" in inbox
-    assert "ana" not in inbox.split()
-    await read_refusal(ana, "/election nominate P-2")
-    assert "offered a vacant seat" in await read_refusal(chi, '/member remove @fay "I prefer Ana"')
-    await fay.send("/inbox")
-    assert (
-        await fay.click("Accept")
-    ).get_post() == "fay has filled a vacant seat as facilitator until Sun 31 Dec 2028."
-    await dan.send("/undo confirmed:yes")
-    assert await list_holders(world, Role.FACILITATOR) == {"eve", "fay", "gus"}
-    assert "their role or term can only be changed by a vote" in await read_refusal(chi, "/member role @fay member")
-
-
-async def test_vacancy_skips_a_runner_up_over_the_affiliation_limit(world: World) -> None:
-    *_, fay, gus, ana = await elect_with_affiliation_limit(world)
-    await gus.send("/member role @gus member")
-    await read_refusal(fay, "/election nominate P-2")
-    await ana.send("/election nominate P-2")
-    shown = await read_reply(gus, "/member show @ana")
-    assert "Facilitator." in shown
-    assert "Term of office ends on Sun 31 Dec 2028." in shown
-
-
-@pytest.mark.parametrize("answer", ["decline", "none"])
-async def test_vacancy_moves_on_after_a_decline_or_14_days(world: World, answer: str) -> None:
-    _, dan, _, fay, _, ana = await elect_with_affiliation_limit(world)
-    await dan.send("/member resign")
-    await world.advance(days=14, minutes=-1)
-    assert "vacant" not in await read_reply(ana, "/inbox")
-    if answer == "decline":
-        await fay.send("/election withdraw P-2")
-    else:
-        await world.advance(minutes=1)
-    await read_refusal(fay, "/election nominate P-2")
-    assert "As the runner-up, you have been offered a vacant seat" in await read_reply(ana, "/inbox")
-
-
-async def test_two_vacancies_are_offered_at_once_within_the_affiliation_limit(world: World) -> None:
-    _, dan, _, fay, gus, ana = await elect_with_affiliation_limit(world)
-    await gus.send("/member resign")
-    await dan.send("/member resign")
-    await fay.send("/election nominate P-2")
-    await ana.send("/election nominate P-2")
-    assert await list_holders(world, Role.FACILITATOR) == {"ana", "eve", "fay"}
-
-
 @pytest.mark.postgres
-async def test_vacancy_offer_ends_if_the_holder_returns(world: World, steering_group: list[Actor]) -> None:
-    ana, *_, fay, gus = steering_group
+async def test_elected_holder_who_undoes_leaving_keeps_their_mandate(world: World, steering_group: list[Actor]) -> None:
+    ana, *_, gus = steering_group
     await elect_gus(world, "facilitator")
     await gus.send("/member leave")
     await gus.send("/undo confirmed:yes")
-    await read_refusal(fay, "/election nominate P-3")
     assert "their role or term can only be changed by a vote" in await read_refusal(ana, "/member role @gus member")
 
 
