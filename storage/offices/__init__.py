@@ -1,1 +1,1 @@
-"""The tables and queries for elections, terms of office and seat limits."""
+"""The tables and queries for elections and terms of office."""

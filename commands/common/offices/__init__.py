@@ -1,1 +1,1 @@
-"""The rules for offices, terms and seat limits."""
+"""The rules for offices and terms."""

@@ -16,7 +16,6 @@ from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text, verbatim_text
 from bot.i18n.input_words import make_keyword_set
 from storage.groups.tables import StakeholderGroup
-from storage.offices.seat_limits import SeatLimit
 
 _NONE_KEYWORDS: Final = make_keyword_set("none no")
 """Input that means an empty list."""
@@ -201,7 +200,6 @@ class SettingsChange:
     values: Mapping[str, tuple[str, str]]
     """The new and the old value of each simple setting that changes, by the name of its parameter."""
     stakeholder_plan: StakeholderChangePlan | None
-    seat_limits: list[SeatLimit] | None
     page: tuple[str, datetime | None] | None
     """The page's address, and the time from which it is public, if it is."""
     effects: Sequence[LazyText] = ()
@@ -210,7 +208,7 @@ class SettingsChange:
     @property
     def has_only_values(self) -> bool:
         """Whether nothing but simple settings changes."""
-        return self.stakeholder_plan is None and self.seat_limits is None and self.page is None
+        return self.stakeholder_plan is None and self.page is None
 
 
 @frozen

@@ -193,14 +193,12 @@ def customize_settings_form(ctx: Context, arguments: Mapping[str, Any], form: Fo
     current = {
         "name": group.name,
         "stakeholders": stakeholders,
-        "seats": selectors.format_seat_limits_as_input(ctx),
     }
     fields = (
         replace(field, value=field.value or current[field.name], required=field.name == "name")
         if field.name in current
         else prefill_locale_field(field, group.language, group.timezone)
         for field in form.fields
-        if stakeholders or field.name != "seats"
     )
     form = replace(form, title=Text("Group settings"), fields=tuple(fields))
     # A chat form has no room for the description.

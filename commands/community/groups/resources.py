@@ -162,7 +162,6 @@ def get_settings(ctx: Context, command: commands.ShowManageMenu) -> schemas.Grou
 
 
 def _get_coordinator_settings(ctx: Context) -> schemas.CoordinatorSettings:
-    seat_limits = selectors.format_seat_limits(ctx)
     channels = []
     group_channels = selectors.list_group_channels(ctx)
     for channel in group_channels:
@@ -179,7 +178,6 @@ def _get_coordinator_settings(ctx: Context) -> schemas.CoordinatorSettings:
         channels.append(schemas.Channel(label=ctx.localize(channel.label), actions=list_allowed_actions(ctx, buttons)))
     return schemas.CoordinatorSettings(
         join_policy=ctx.group.join_policy,
-        seat_limits=ctx.localize(seat_limits) if seat_limits else None,
         channels=channels,
         recipient_count=len(list_recipients(ctx.tx, ctx.group.id)),
     )

@@ -104,7 +104,6 @@ class CoordinatorSettings(Schema):
     """The settings that only coordinators see."""
 
     join_policy: JoinPolicy
-    seat_limits: str | None
     channels: list[Channel]
     recipient_count: int
     """The mailing lists and webhooks that receive the group's data."""

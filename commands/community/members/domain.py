@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
+from collections.abc import Iterable, Sequence
 from datetime import datetime, timedelta
 from hashlib import sha256
 
@@ -109,28 +108,6 @@ def needs_membership_update(member: Member, planned: PlannedMembership) -> bool:
         return False
     is_same = get_office_after_update(member, planned) == Office.from_member(member)
     return not is_same or bool(get_changed_region_and_affiliation(member, planned.region, planned.affiliation))
-
-
-def list_memberships_needing_seats(
-    candidates: Iterable[tuple[Member | None, PlannedMembership]],
-) -> Iterator[tuple[Member | None, PlannedMembership]]:
-    """Yield the new or updated memberships that have to be checked against seat limits.
-
-    An existing member keeps their stakeholder group.
-    """
-    for member, planned in candidates:
-        if member is None or not is_already_added(member, planned):
-            yield member, planned
-        elif needs_membership_update(member, planned):
-            yield (
-                member,
-                replace(
-                    planned,
-                    stakeholder=None,
-                    role=get_office_after_update(member, planned).role,
-                    can_vote=member.can_vote,
-                ),
-            )
 
 
 def get_changed_region_and_affiliation(member: Member, region: str, affiliation: str | Cleared) -> dict[str, str]:

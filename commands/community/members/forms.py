@@ -10,10 +10,9 @@ from bot.contracts.interactions import Form, FormField, PlatformUserGroup
 from bot.framework.params import PersonRef
 from bot.i18n import Text
 from bot.parse.member_lists import PastedMemberList
-from bot.rendering.phrases import format_participation_policy, join_lines
+from bot.rendering.phrases import format_participation_policy
 from commands.common.context import Context
 from commands.common.delivery import invitees
-from commands.common.offices import seat_limits
 from commands.community.members import permissions, selectors
 from commands.community.members.commands import STAKEHOLDER_ENTITY
 from storage.groups import groups
@@ -34,8 +33,7 @@ def customize_join_form(ctx: Context, known: Mapping[str, Any], form: Form) -> F
             join=question,
             terms=format_participation_policy(ctx.group.participation_policy),
         )
-    prompt = join_lines(question, *seat_limits.describe_vacancies(ctx.tx, ctx.group.id, ctx.now))
-    return replace(form, subtitle=prompt, submit_label=Text("Join"), fields=fields)
+    return replace(form, subtitle=question, submit_label=Text("Join"), fields=fields)
 
 
 def _make_profile_form(ctx: Context, form: Form) -> Form:

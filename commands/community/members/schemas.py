@@ -20,7 +20,6 @@ from bot.domain.schemas import (
     Schema,
     StakeholderGroupRef,
 )
-from storage.offices.seat_limits import SeatLimitKind
 
 
 class MembershipStatus(StrEnum):
@@ -156,14 +155,6 @@ class StakeholderGroupShare(StakeholderGroupRef):
     voter_count: int
 
 
-class Vacancy(Schema):
-    """The vacant seats of a stakeholder group or region."""
-
-    kind: SeatLimitKind
-    name: str
-    seats: int
-
-
 class ReachCounts(Schema):
     """The numbers of current members, in all and for each value of the filter `notifications`."""
 
@@ -184,5 +175,4 @@ class MemberSummary(Schema):
     notifications: ReachCounts | None
     """Null unless the viewer is a coordinator."""
     stakeholder_groups: list[StakeholderGroupShare]
-    vacancies: list[Vacancy]
     actions: list[Action]

@@ -1,1 +1,1 @@
-"""Terms of office and seat limits: notices about them, and ending the terms that have expired."""
+"""Terms of office: notices about them, and ending the terms that have expired."""

@@ -11,7 +11,7 @@ from bot.i18n import Plural, Text
 from commands.common.offices.terms_of_office import TERM_END_JOB
 from commands.governance.terms import handlers, jobs, notifications, summaries
 from storage.audit_kinds import MemberAudit
-from storage.offices import elections, seat_limits, terms_of_office
+from storage.offices import terms_of_office
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
@@ -23,10 +23,6 @@ feature = Feature[UnitOfWork](
         hooks.make_inbox_hook(
             notifications.list_expired_term_inbox_items,
             precheck=(terms_of_office.TERM_OF_OFFICE_INBOX_QUERY,),
-        ),
-        hooks.make_inbox_hook(
-            notifications.list_exceeded_seat_limit_items,
-            precheck=(seat_limits.SEAT_LIMIT_INBOX_QUERY, elections.AFFILIATION_LIMIT_INBOX_QUERY),
         ),
         hooks.summary_items_hook({SummarySection.CURRENT_TURNS: summaries.summarize_expired_terms}),
         hooks.group_page_section_hook(summaries.list_overview_sections),

@@ -10,7 +10,7 @@ from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import LazyText, Text
 from bot.rendering.role_labels import format_ended_term_count
 from commands.common.context import Context
-from commands.common.offices import seat_limits, terms_of_office
+from commands.common.offices import terms_of_office
 from commands.governance.terms import views
 from storage.members import memberships
 from storage.session import UnitOfWork
@@ -23,7 +23,7 @@ def summarize_expired_terms(context: SummaryContext[UnitOfWork]) -> Iterable[Sum
 
 
 def list_overview_sections(ctx: Context) -> Iterable[OverviewSection]:
-    """Yield the coordinators, expired terms and free seats of a group that is not closed."""
+    """Yield the coordinators and expired terms of a group that is not closed."""
     tx = ctx.tx
     group = ctx.group
     if group.status is GroupStatus.CLOSED:
@@ -32,7 +32,6 @@ def list_overview_sections(ctx: Context) -> Iterable[OverviewSection]:
     facts: list[tuple[Text, Iterable[LazyText]]] = [
         (Text("Coordinators"), map(views.format_office_holder, memberships.list_coordinators(tx, group.id))),
         (Text("Terms of office", context="of office"), [format_ended_term_count(term_ends)] if term_ends else []),
-        (Text("Seats"), seat_limits.describe_vacancies(tx, group.id, ctx.now)),
     ]
     for title, lines in facts:
         if entries := [OverviewEntry(text=ctx.localize(line)) for line in lines]:

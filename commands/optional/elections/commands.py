@@ -82,14 +82,6 @@ class OpenElection(Command):
             is_keyword_only=True,
         ),
     ] = None
-    per_organisation: Annotated[
-        int | None,
-        IntParam(
-            description=Text("the maximum number of seats per organisation"),
-            label=Text("Seat limit per organisation"),
-            max_value=MAX_SEATS,
-        ),
-    ] = None
     like: Annotated[
         Poll | None, EntityParam("poll", description=Text("an earlier poll to repeat"), is_keyword_only=True)
     ] = None

@@ -5,9 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.dates.timezones import end_of_day, start_of_day
-from bot.domain.members import TERM_RENEWAL_PERIOD, Role
 from bot.domain.notifications import DAY
-from storage.offices.elections import Election
 
 MIN_FULL_NOMINATION_PERIOD = timedelta(days=7)
 """The shortest nomination period if a coordinator's term can end (as at CNCF)."""
@@ -46,11 +44,3 @@ def compute_vote_deadline(
     # The job runs slightly after 23:59, which must not add a day.
     earliest = (opens_at + min_duration).replace(second=0, microsecond=0)
     return max(end_of_day(opens_at, timezone, days), end_of_day(earliest, timezone))
-
-
-def get_time_for_counting_free_seats(election: Election, result_at: datetime) -> datetime:
-    """Return the time as of which free seats are counted.
-
-    An election of members ends the terms that expire soon, so those seats count as free.
-    """
-    return result_at + TERM_RENEWAL_PERIOD if election.role is Role.MEMBER else result_at

@@ -34,7 +34,6 @@ def prefill_election_form(ctx: Context, arguments: Mapping[str, Any], form: Form
         "role": election.role.value,
         "seats": str(election.seat_count),
         "until": f"{election.term_ends_at:%Y-%m-%d}",
-        "per_organisation": str(election.affiliation_limit or 0),
     }
     return form.map_fields(
         lambda field: field if field.name in arguments else replace(field, value=values.get(field.name, field.value))

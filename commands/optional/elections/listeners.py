@@ -9,13 +9,13 @@ from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved, Pol
 from bot.i18n import ShortDateTime, Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.common.offices.elections import get_latest_election_poll
 from commands.optional.elections import domain, permissions, views
 from commands.optional.elections.services import new_election, results
 from commands.polls.domain.events import BindingPollEnded, BindingPollExtending
 from commands.polls.selectors.charter_limits import get_min_poll_duration
 from commands.polls.services.notices import refresh_poll_card
 from storage.offices import elections
+from storage.polls.binding_polls import get_latest_election_poll
 
 
 def open_vote_or_seat_winners(ctx: Context, event: BindingPollEnded) -> None:

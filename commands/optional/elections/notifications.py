@@ -8,12 +8,12 @@ from dataclasses import replace
 from bot.blocks import Button
 from bot.framework.inbox import InboxItem
 from commands.common.context import Context
-from commands.common.offices.elections import get_latest_election_poll
 from commands.optional.elections import selectors, views
 from storage import audit
 from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import CandidateStatus, Election
+from storage.polls.binding_polls import get_latest_election_poll
 from storage.session import UnitOfWork
 
 

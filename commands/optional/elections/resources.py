@@ -8,7 +8,6 @@ from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
-from commands.common.offices.elections import get_latest_election_poll
 from commands.optional.elections import commands, schemas, selectors, summaries, views
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.commands.voting import NominateCandidate
@@ -16,6 +15,7 @@ from storage.members.references import get_person_refs
 from storage.offices import elections
 from storage.offices.elections import CandidateStatus
 from storage.polls import binding_polls
+from storage.polls.binding_polls import get_latest_election_poll
 
 
 def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
@@ -37,7 +37,6 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
         role_label=ctx.localize(format_role(election.role)),
         seats=election.seat_count,
         term_ends_at=election.term_ends_at,
-        affiliation_limit=election.affiliation_limit,
         outgoing=[people[number] for number in outgoing],
         candidates=[
             schemas.Candidate(

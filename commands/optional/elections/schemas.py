@@ -40,8 +40,6 @@ class Election(Schema):
     role_label: str
     seats: int
     term_ends_at: AwareDatetime
-    affiliation_limit: int | None
-    """The most seats that one organisation can hold."""
     outgoing: list[PersonRef]
     """The holders whose terms end with this election. Empty once the poll has ended."""
     candidates: list[Candidate]

@@ -9,11 +9,11 @@ from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
 from commands.common.context import Context
-from commands.common.offices.elections import get_latest_election_poll
 from commands.optional.elections import permissions, selectors, views
 from commands.optional.elections.commands import OpenElection
 from storage.offices import elections
 from storage.polls import binding_polls
+from storage.polls.binding_polls import get_latest_election_poll
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 

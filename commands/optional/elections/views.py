@@ -84,7 +84,7 @@ def format_ending_terms(outgoing: Sequence[Member]) -> Text:
 
 
 def render_election_summary(election: Election, outgoing: Sequence[Member]) -> Paragraph:
-    """Render the number of seats, the outgoing holders and the affiliation limit."""
+    """Render the number of seats and the outgoing holders."""
     texts: list[LazyText] = [
         Plural(
             "{n} seat: {seat}.",
@@ -95,14 +95,6 @@ def render_election_summary(election: Election, outgoing: Sequence[Member]) -> P
     ]
     if outgoing:
         texts.append(format_ending_terms(outgoing))
-    if election.affiliation_limit:
-        texts.append(
-            Plural(
-                "Each organisation can hold at most {n} seat.",
-                "Each organisation can hold at most {n} seats.",
-                n=election.affiliation_limit,
-            )
-        )
     return Paragraph(join_lines(*texts))
 
 

@@ -1,26 +1,12 @@
-"""Seat limits and the rules of treaty bodies on the web and in the API."""
+"""The rules of treaty bodies on the web and in the API."""
 
 from __future__ import annotations
 
 from tests.support.scenarios.elections import OPEN_ELECTION_LINE
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import list_audit_facts, send_batch
-from tests.support.web.api_client import create_api_client
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
-
-
-async def test_members_page_shows_vacant_seats(site: Site) -> None:
-    ana, *_ = await create_group(site.world)
-    browser, client = await sign_in_as(site, "ana"), await create_api_client(site, ana)
-    assert "Vacant" not in (await browser.get("/~1/members")).visible_text
-    await ana.send('/group settings seats:"government 3, region North 2, organisation 1"')
-    assert "Vacant seats: government 1 · North 2" in (await browser.get("/~1/members")).visible_text
-    assert (await client.get("members/summary"))["vacancies"][1] == {
-        "kind": "region",
-        "name": "North",
-        "seats": 2,
-    }
 
 
 async def test_page_shows_the_limit_that_rejected_a_proposal(site: Site) -> None:
@@ -39,7 +25,7 @@ async def test_page_shows_the_limit_that_rejected_a_proposal(site: Site) -> None
 
 async def test_nominations_are_reopened_on_the_page(site: Site) -> None:
     ana, *_ = await create_group(site.world)
-    await ana.send(f"{OPEN_ELECTION_LINE.replace('coordinator seats', 'facilitator seats')} per_organisation:1")
+    await ana.send(f"{OPEN_ELECTION_LINE.replace('coordinator seats', 'facilitator seats')}")
     await site.world.advance(hours=1)
     browser = await sign_in_as(site, "ana")
     form = await browser.click("Reopen nominations", await browser.get("/~1/P-1"))

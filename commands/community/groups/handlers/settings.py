@@ -37,9 +37,9 @@ router = CommandRouter()
 def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
     """Change the given settings, or show the settings if none is given."""
     if command == UpdateGroupSettings():
-        return configuration.render_group_settings(ctx.group, selectors.format_seat_limits(ctx))
+        return configuration.render_group_settings(ctx.group)
     change = settings.update_settings(ctx, command)
-    return configuration.render_saved_settings(ctx.group, change, selectors.format_seat_limits(ctx))
+    return configuration.render_saved_settings(ctx.group, change)
 
 
 @router.command(customize_form=forms.customize_modules_form)

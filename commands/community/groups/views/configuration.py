@@ -45,8 +45,8 @@ _SPEAKER_ORDER_LABELS: Final = {
 }
 
 
-def render_group_settings(group: GroupProfile, seat_limits: LazyText | None) -> Reply:
-    """Render a group's language, time zone, public page and seat limits, with buttons to change them."""
+def render_group_settings(group: GroupProfile) -> Reply:
+    """Render a group's language, time zone and public page, with buttons to change them."""
     timezone = Text("{label} {zone}", label=Bold(Text("Time zone:")), zone=TimezoneCity(group.timezone))
     rows = (
         (
@@ -54,7 +54,6 @@ def render_group_settings(group: GroupProfile, seat_limits: LazyText | None) -> 
             Text("{language}. {zone}", language=get_native_language_name(group.language), zone=timezone),
         ),
         (Text("Public page"), _format_public_page(group.slug, group.public_from)),
-        *(((Text("Seats"), seat_limits),) if seat_limits else ()),
     )
     change_button = button_for(Text("Change settings"), UpdateGroupSettings, group.id, open_form=True)
     is_public = group.public_from is not None
@@ -64,15 +63,13 @@ def render_group_settings(group: GroupProfile, seat_limits: LazyText | None) -> 
     return Reply((Heading(Text("Group settings")), FieldList(rows), ButtonRow((change_button, publish_button))))
 
 
-def render_saved_settings(group: GroupProfile, change: SettingsChange, seat_limits: LazyText | None) -> Reply:
+def render_saved_settings(group: GroupProfile, change: SettingsChange) -> Reply:
     """Render the label and new value of each setting that was changed."""
     rows = [(_SETTING_LABELS[name], _format_setting(name, new)) for name, (new, _) in change.values.items()]
     if change.stakeholder_plan is not None:
         names = [stakeholder.name for stakeholder in change.stakeholder_plan.resulting_stakeholders]
         listed = Text("{names}", names=join_and(*names)) if names else Text("none", context="groups")
         rows.append((Text("Stakeholder groups"), listed))
-    if change.seat_limits is not None:
-        rows.append((Text("Seats"), seat_limits or Text("no limit")))
     if change.page is not None:
         rows.append((Text("Public page"), _format_public_page(*change.page)))
     undo_buttons = _make_revert_buttons(group, change.values) if change.has_only_values else ()

@@ -13,7 +13,6 @@ from bot.i18n import Text
 from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.offices import terms_of_office
-from commands.common.offices.elections import get_latest_election_poll
 from commands.optional.elections import permissions, selectors
 from commands.polls.permissions import require_poll_open
 from commands.polls.services.notices import refresh_poll_card
@@ -25,6 +24,7 @@ from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import Candidate, CandidateStatus, Election
 from storage.polls import polls
+from storage.polls.binding_polls import get_latest_election_poll
 from storage.polls.polls import Poll
 
 

@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import replace
-from datetime import datetime
+from collections.abc import Mapping
 
 from bot.domain.members import Role
 from bot.errors import CommandError
@@ -13,11 +10,9 @@ from bot.framework.events import MembersChanged
 from bot.i18n import Text
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
-from commands.common.offices import office_changes, seat_limits
-from commands.common.offices.elections import list_affiliation_shortages, list_holders_counted_for_affiliation_limit
-from commands.common.offices.seat_limits import SeatShortage
+from commands.common.offices import office_changes
 from commands.common.offices.terms_of_office import Office
-from commands.optional.elections import domain, selectors, views
+from commands.optional.elections import domain, views
 from commands.optional.elections.services import candidacy
 from commands.polls.domain.events import BindingPollEnded
 from commands.polls.selectors.charter_limits import get_min_poll_duration
@@ -25,11 +20,9 @@ from commands.polls.services.opening.binding_polls import open_election_or_recal
 from storage import audit
 from storage.audit_kinds import ElectionAudit
 from storage.members import memberships
-from storage.members.memberships import Member
 from storage.offices import elections
 from storage.offices.elections import Candidate, CandidateStatus, Election
-from storage.offices.seat_limits import SeatLimitKind
-from storage.polls import office_votes, personnel, voter_rolls
+from storage.polls import personnel, voter_rolls
 from storage.polls.polls import Poll, PollMotion
 
 
@@ -49,18 +42,6 @@ def open_vote(ctx: Context, call: Poll, election: Election) -> None:
     ]
     shortest = get_min_poll_duration(tx, election.group_id, call)
     closes_at = domain.compute_vote_deadline(election.timezone, call.opens_at, call.closes_at, shortest, ctx.now)
-    continuing = list_holders_counted_for_affiliation_limit(
-        tx, election, excluding=selectors.list_outgoing_office_holders(tx, election)
-    )
-    by_affiliation = list_affiliation_shortages(election, continuing, members)
-    to_fill = _count_fillable(election.seat_count, members, by_affiliation)
-    by_group_limits = _list_group_shortages(ctx, election, members, closes_at, to_fill)
-    if not (to_fill := _count_fillable(to_fill, members, by_group_limits)):
-        text = Text(
-            "None of the candidates can be elected without exceeding the seat limit for their"
-            " organisation, region or stakeholder group. You can reopen nominations."
-        )
-        raise CommandError(text, buttons=(views.make_repeat_election_button(call),))
     is_single = len(members) == 1
     question = views.format_single_candidate_question(
         [personnel.format_name_placeholder(members[0].participant_number)], election
@@ -73,10 +54,7 @@ def open_vote(ctx: Context, call: Poll, election: Election) -> None:
             motion=PollMotion(election_id=election.id),
             participants=[member.participant_number for member in members],
             names=() if is_single else [member.name for member in members],
-            seats=to_fill,
-            seat_limits=[
-                (shortage.applicant_indexes, shortage.free_seats) for shortage in (*by_affiliation, *by_group_limits)
-            ],
+            seats=min(election.seat_count, len(members)),
             nominations=call,
             duration=closes_at - ctx.now,
         )
@@ -106,8 +84,6 @@ def seat_winners(ctx: Context, event: BindingPollEnded, election: Election) -> N
         candidate.rank = rank
     for candidate in outgoing:
         _end_term(ctx, poll, election, candidate)
-    for index in event.seat_limited_option_indexes:
-        _mark_passed_over(ctx, election, by_option[index])
     ctx.emit_event(MembersChanged(tuple(candidate.participant_number for candidate in (*winners, *outgoing))))
 
 
@@ -164,52 +140,6 @@ def disqualify_rejected(ctx: Context, election: Election) -> None:
 
 def _is_for_officers(election: Election) -> bool:
     return election.role.rank > Role.MEMBER.rank
-
-
-def _count_fillable(seats: int, members: Sequence[Member], shortages: Iterable[SeatShortage]) -> int:
-    """Return the most seats that can be filled. Limits of different kinds may exclude the same candidates."""
-    excess = Counter[SeatLimitKind]()
-    for shortage in shortages:
-        excess[shortage.kind] += len(shortage.applicant_indexes) - shortage.free_seats
-    return min(seats, len(members) - max(excess.values(), default=0))
-
-
-def _list_group_shortages(
-    ctx: Context,
-    election: Election,
-    members: Sequence[Member],
-    closes_at: datetime,
-    to_fill: int,
-) -> list[SeatShortage]:
-    """List the limits in the group's settings that the result could exceed.
-
-    A voter who stands for facilitator or coordinator needs no further seat, even if they were just made an observer.
-    """
-    tx = ctx.tx
-    group_id = election.group_id
-    counted_at = domain.get_time_for_counting_free_seats(election, closes_at)
-    shortages = seat_limits.list_candidate_shortages(tx, group_id, counted_at, members, to_fill)
-    if not shortages or not _is_for_officers(election):
-        return shortages
-    roll = office_votes.make_office_vote_roll(tx, group_id, ctx.now)
-    candidates = [None if roll.has_participant(member.participant_number) else member for member in members]
-    return seat_limits.list_candidate_shortages(tx, group_id, counted_at, candidates, to_fill)
-
-
-def _mark_passed_over(ctx: Context, election: Election, candidate: Candidate) -> None:
-    """Store which limit has no room for a candidate, now that the winners are seated."""
-    tx = ctx.tx
-    candidate.was_passed_over = True
-    if (member := memberships.find_by_number(tx, election.group_id, candidate.participant_number)) is None:
-        return
-    member = replace(member, affiliation=candidate.organization)
-    holders = list_holders_counted_for_affiliation_limit(tx, election, excluding=(member,))
-    shortages = list_affiliation_shortages(election, holders, [member]) or seat_limits.list_candidate_shortages(
-        tx, election.group_id, domain.get_time_for_counting_free_seats(election, ctx.now), [member], 0
-    )
-    if shortages:
-        candidate.blocking_seat_limit = shortages[0].kind
-        candidate.blocking_seat_count = shortages[0].max_seats
 
 
 def _end_term(ctx: Context, poll: Poll, election: Election, candidate: Candidate) -> None:

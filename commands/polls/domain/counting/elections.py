@@ -1,4 +1,4 @@
-"""Counting of a ranked poll by its tally method, with seat limits and an optional tie-breaking draw."""
+"""Counting of a ranked poll by its tally method, with an optional tie-breaking draw."""
 
 from __future__ import annotations
 
@@ -33,8 +33,6 @@ class ElectionResult:
     """Debian method: each option with the ballots that rank it above and below the default option, best first."""
     has_default_option_won: bool = False
     """Whether the Debian method's default option won, so that nothing is adopted."""
-    passed_over_keys: tuple[str, ...] = ()
-    """The runners-up that would have been elected but for a seat limit."""
 
 
 def count_election(
@@ -63,13 +61,8 @@ def count_election(
         if drawn and ballot_set.ballot_counts:
             return ElectionResult(tuple(drawn[: rules.seat_count]))
         return ElectionResult((), tied_keys=candidates)
-    if rules.tally_method is TallyMethod.SCHULZE and (rules.seat_count > 1 or rules.seat_limits):
+    if rules.tally_method is TallyMethod.SCHULZE and rules.seat_count > 1:
         return _fill_seats(tally.ranking, rules, draw_order)
-    if rules.seat_limits and not tally.tied_options:
-        order = dict.fromkeys(
-            (*tally.elected_and_tied_options, *_rank_options(tally), *ballot_set.active_option_indexes)
-        )
-        return _fill_seats([(option,) for option in order], rules, ())
     winners = tuple(
         format_option_key(option) for option in tally.elected_and_tied_options if option not in tally.tied_options
     )
@@ -89,37 +82,24 @@ def count_election(
 def _fill_seats(order: Sequence[Sequence[int]], rules: PollRules, draw_order: Sequence[int]) -> ElectionResult:
     """Fill the seats from a ranking whose tiers hold equally ranked options.
 
-    A candidate who would exceed an affiliation limit is passed over (RFC 8713, section 4.17). Equally
-    ranked candidates who cannot all be elected remain tied unless there is a draw.
+    Equally ranked candidates who cannot all be elected remain tied unless there is a draw.
     """
     if draw_order:
         order = [(option,) for tier in order for option in sorted(tier, key=draw_order.index)]
     winners: list[int] = []
     tied: list[int] = []
-    passed_over: list[int] = []
     for tier in order:
         if len(winners) == rules.seat_count:
             break
-        eligible = [option for option in tier if _can_seat_together(rules, [*winners, option])]
-        passed_over += [option for option in tier if option not in eligible]
-        if not _can_seat_together(rules, winners + eligible):
-            tied = eligible
+        if len(winners) + len(tier) > rules.seat_count:
+            tied = [*tier]
             break
-        winners += eligible
+        winners += tier
     runners_up = (option for tier in order for option in tier if option not in winners)
     return ElectionResult(
         tuple(map(format_option_key, winners)),
         tuple(map(format_option_key, tied)),
         tuple(map(format_option_key, runners_up)),
-        passed_over_keys=tuple(map(format_option_key, passed_over)),
-    )
-
-
-def _can_seat_together(rules: PollRules, indexes: Sequence[int]) -> bool:
-    """Return whether there are seats for all of these options, within every seat limit."""
-    numbers = {index + 1 for index in indexes}
-    return len(numbers) <= rules.seat_count and all(
-        len(numbers.intersection(limit.option_numbers)) <= max(limit.max_seats, 0) for limit in rules.seat_limits
     )
 
 

@@ -391,7 +391,6 @@ def _make_election_verdict(count: _Count, election: ElectionResult) -> Verdict:
         option_totals=tuple((option, None) for option in election.winner_keys + election.runner_up_keys),
         comparisons_with_default=election.votes_versus_default_option,
         winner_count=len(election.winner_keys),
-        passed_over_keys=election.passed_over_keys,
     )
 
 

@@ -1,4 +1,4 @@
-"""Terms of appointed members, seat limits of stakeholder groups, and imports from other tools."""
+"""Terms of appointed members, and imports from other tools."""
 
 from __future__ import annotations
 
@@ -34,17 +34,11 @@ def make_member_list(year: str, first_numbers: dict[str, int]) -> str:
 async def test_advisory_group_replaces_34_of_55_members(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
     await ana.send("/member role @ana coordinator vote:no")
-    seat_limits = ", ".join(f"{name} {seat_count}" for name, (seat_count, _) in MAG.items())
-    await ana.send(f'/group settings seats:"{seat_limits}"')
     assert (
         "Save this list?" in (await ana.send(f"/member import {make_member_list('2026', dict.fromkeys(MAG, 0))}")).text
     )
     assert len(await read_memberships(world)) == 1, "it is checked before anything changes"
     await ana.click("Save")
-    assert (
-        "is limited to 25 seats, but this change would bring its total to 26."
-        in (await world.get_actor("zoe").send("/join government", expect="refusal")).text
-    )
 
     response = await world.advance_to(datetime(2027, 1, 2, 12, tzinfo=UTC))
     assert "55 terms of office ended on Thu 31 Dec 2026." in "".join(response.posts)
@@ -73,26 +67,6 @@ async def test_third_term_is_flagged_and_a_date_correction_is_not_a_new_term(wor
     form = await ana.open_form("/member role @ben")
     await ana.submit_form(form, role="member", until="")
     assert (await read_memberships(world))["ben"].term_ends_at is None
-
-
-async def test_seat_limits_can_be_numbers_or_percentages(world: World) -> None:
-    (ana,) = await create_group(world, members=FOUNDER_ONLY)
-    zoe, yan = world.get_actors("zoe", "yan")
-    await ana.send('/group settings seats:"pirates 2"', expect="refusal")
-    await ana.send('/group settings seats:"government 40%, civil society 2"')
-    await ana.send("/member import @a, government | @b, civil society | @c, private sector")
-    assert "One seat is vacant: civil society." in (await zoe.send("/join")).text
-    await zoe.send("/join government")  # 2 of 5.
-    await yan.send("/join government", expect="refusal")
-    await yan.click("Join as observer")
-    for line in ("/member role @yan member", "/member add @d government", "/member import @d, government"):
-        assert (
-            "government is limited to 2 seats, but this change would bring its total to 3."
-            in (await ana.send(line, expect="refusal")).text
-        )
-    await yan.send("/join role:member", expect="refusal")
-    await ana.send("/group settings seats:none")
-    await yan.send("/join role:member")
 
 
 # The columns are those of Loomio's `group_exporter.rb`, and of `participantColumns` in the client of OpenSlides.

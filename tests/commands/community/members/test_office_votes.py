@@ -299,18 +299,6 @@ async def test_a_recall_has_the_rules_of_its_record_date(world: World) -> None:
     )
 
 
-async def test_seat_limits_that_change_during_the_vote_do_not_block_its_result(world: World) -> None:
-    ana, ben, chi = world.get_actors("ana", "ben", "chi")
-    await ana.send('/group create "Steering"')
-    await ana.send('/member import "@ana, government | @ben, government | @chi, government, observer"')
-    await open_nominations(ana, chi, poll="P-1")
-    await advance_past_poll(world)
-    await ana.send('/group settings seats:"government 2"')
-    await cast_ballots("P-2", "yes", ana, ben)
-    await advance_past_poll(world)
-    assert await list_holders(world) == {"ana", "chi"}
-
-
 # Control over the vote
 
 

@@ -201,11 +201,9 @@ async def test_differences_in_an_election_are_named(world: World) -> None:
     await play_lines(
         world, 'ana: /election open "Who?" facilitator until:2030-12-31\ncleo: /election nominate P-4 "Me"'
     )
-    statements = (
-        "UPDATE election SET seat_count = 2; UPDATE candidate SET is_term_at_stake = true WHERE participant_number = 3"
-    )
+    statements = "UPDATE election SET seat_count = 2; UPDATE candidate SET rank = 1 WHERE participant_number = 3"
     assert list_problems(world.url, statements) == [
-        *describe_change("Candidacy of cleo (#3)", "is_term_at_stake"),
+        *describe_change("Candidacy of cleo (#3)", "rank"),
         *describe_change("Election to the role facilitator", "seat_count"),
     ]
 

@@ -1,4 +1,4 @@
-"""Elections: nominations, the vote, seat limits, ties and terms of office."""
+"""Elections: nominations, the vote, ties and terms of office."""
 
 from __future__ import annotations
 
@@ -21,15 +21,12 @@ from tests.support.scenarios.elections import (
     import_electorate,
     nominate_selves,
 )
-from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
 from tests.support.scenarios.poll_group import list_audit_facts
 
 DRAW_SEED = "3 7 21 31"
 
 
-async def test_election_runs_from_nominations_to_an_appointment_to_a_vacant_seat(
-    world: World, snapshot: SnapshotAssertion
-) -> None:
+async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben, chi, dan, eve, fay = await import_electorate(world, "ben", "chi", "dan", "eve", "fay")
     await ana.send('/member role @ben coordinator until:"31 january 2027"')
     await ana.send('/member role @eve coordinator until:"31 january 2027"')
@@ -89,7 +86,7 @@ async def reopen_nominations(facilitator: Actor) -> None:
 
 async def test_reopened_nominations_keep_the_terms_of_the_failed_election(world: World) -> None:
     (ana,) = await import_electorate(world)
-    await ana.send(OPEN_ELECTION_LINE.replace("coordinator seats", "facilitator per_organisation:1 seats"))
+    await ana.send(OPEN_ELECTION_LINE.replace("coordinator seats", "facilitator seats"))
     await world.advance(hours=1)
     await ana.send("/poll P-1")
     await reopen_nominations(ana)
@@ -150,50 +147,6 @@ async def test_proposer_is_told_why_no_vote_followed(world: World) -> None:
     assert response.get_poll_outcome().startswith("Closed. No election was held.")
 
 
-async def test_affiliation_limit_counts_sitting_members(world: World) -> None:
-    ana, ben, chi, dan, eve = people = await import_electorate(world, "ben Acme", "chi ACME", "dan Acme", "eve Bolt")
-    await ana.send("/member role @ben coordinator")
-    await ana.send(f"{OPEN_ELECTION_LINE} per_organisation:2")
-    await nominate_selves(chi, dan, eve)
-    await world.advance(hours=1)
-    await dan.send("/join affiliation:Other")  # Too late to affect this election.
-    await cast_election_votes("chi > dan > eve", *people)
-    assert (await world.advance(hours=1)).get_poll_outcome().startswith("Elected: chi and eve.")
-    assert "Each organisation can hold at most 2 seats" in (await ben.send("/poll P-2")).text
-
-
-async def test_affiliation_limit_applies_when_candidates_are_few(world: World) -> None:
-    names = "ben Acme", "chi Acme", "dan Bolt", "eve Core", "fay Core"
-    ana, ben, chi, dan, _, fay = await import_electorate(world, *names)
-    await ana.send("/member role @eve coordinator")
-    await ana.send(f"{OPEN_ELECTION_LINE.replace('seats:2', 'seats:3')} per_organisation:1")
-    assert (
-        "You are not eligible because Core has reached its seat limit"
-        in (await fay.send('/election nominate "Me"', expect="refusal")).text
-    )
-    await nominate_selves(ben, chi, dan)
-    assert "Rank options" in (await world.advance(hours=1)).get_post(), "a yes would elect two of Acme"
-    await cast_election_votes("chi > ben > dan", ana, ben, chi)
-    assert (await world.advance(hours=1)).get_poll_outcome().startswith("Elected: chi and dan.")
-    await dan.send("/member leave")
-    assert "offered" not in (await ana.send("/inbox")).text
-    await chi.send("/member leave")
-    assert "offered to the runner-up, ben" in (await ana.send("/inbox")).text
-
-
-async def test_withdrawal_does_not_seat_a_candidate_over_the_affiliation_limit(world: World) -> None:
-    ana, ben, chi, dan = await import_electorate(world, "ben Other", "chi Acme", "dan Bolt")
-    await ana.send("/member role @ben coordinator")
-    await ana.send(f"{OPEN_ELECTION_LINE.replace('seats:2', 'seats:1')} per_organisation:1")
-    await nominate_selves(chi, dan)
-    await ben.send("/join affiliation:Acme")
-    await world.advance(hours=1)
-    await cast_election_votes("chi > dan", ana, ben, chi)
-    await dan.send("/election withdraw P-2")
-    assert "None of the remaining candidates won a seat." in (await world.advance(hours=1)).get_poll_outcome()
-    assert await get_term_ends(world, Role.COORDINATOR) == {"ana": "", "ben": ""}
-
-
 @pytest.mark.parametrize(
     ("closes", "nominations_close", "vote_closes"),
     [("", "Tue 15", "Tue 29"), ("closes:friday", "Fri 4", "Mon 7")],
@@ -231,33 +184,6 @@ async def test_ranking_accepts_numeric_names_and_up_to_25_candidates(world: Worl
     )
     assert "Rank options" in (await world.advance(hours=1)).get_post()
     await ana.send("/poll P-2")
-
-
-async def test_stakeholder_seat_limits_apply_in_elections(world: World) -> None:
-    (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
-    ben, chi, dan, eve = world.get_actors("ben", "chi", "dan", "eve")
-    observers = "@ben, government, observer | @chi, government, observer | @dan, civil society, observer"
-    await ana.send(f"/member import {observers} | @eve, private sector")
-    await ana.send('/group settings seats:"government 1"')
-    await ana.send(OPEN_ELECTION_LINE.replace("coordinator", "member"))
-    await nominate_selves(ben, chi, dan)
-    await world.advance(hours=1)
-    await cast_election_votes("ben > chi > dan", ana, eve)
-    outcome = (await world.advance(hours=1)).get_poll_outcome()
-    assert outcome.startswith("Elected: ben and dan.")
-    assert "chi was not elected because their stakeholder group has reached its seat limit." in outcome
-
-
-async def test_candidates_for_a_single_stakeholder_seat_are_ranked(world: World) -> None:
-    (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
-    ben, chi, eve = world.get_actors("ben", "chi", "eve")
-    await ana.send("/member import @ben, government, observer | @chi, government, observer | @eve, private sector")
-    await ana.send('/group settings seats:"government 1"')
-    await ana.send(OPEN_ELECTION_LINE.replace("coordinator", "member"))
-    await nominate_selves(ben, chi)
-    await world.advance(hours=1)
-    await cast_election_votes("chi > ben", ana, eve)
-    assert (await world.advance(hours=1)).get_poll_outcome().startswith("Elected: chi.")
 
 
 async def test_erased_candidates_name_is_removed_everywhere(world: World) -> None:
