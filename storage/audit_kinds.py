@@ -222,9 +222,6 @@ class PollAudit(AuditKind):
     CLOSED = "poll.closed"
     CANDIDATES_EXCLUDED = "poll.candidates_excluded"
     EXECUTION_FAILED = "poll.execution_failed"
-    DRAW_ANNOUNCED = "poll.draw_announced"
-    DRAWN = "poll.drawn"
-    """A draw broke a tie."""
 
 
 class RecipientAudit(AuditKind):

@@ -103,16 +103,6 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
     PollAudit.EXECUTION_FAILED: OrdinaryAct(
         Text("Poll result could not be put into effect"), visibility=AuditVisibility.PUBLIC
     ),
-    PollAudit.DRAW_ANNOUNCED: PrivilegedAct(
-        Text("Tie-breaking draw announced"),
-        lambda n: Plural("{n} tie-breaking draw announced", "{n} tie-breaking draws announced", n=n),
-        visibility=AuditVisibility.PUBLIC,
-    ),
-    PollAudit.DRAWN: PrivilegedAct(
-        Text("Tie broken by a random draw"),
-        lambda n: Plural("{n} tie broken", "{n} ties broken", n=n),
-        visibility=AuditVisibility.PUBLIC,
-    ),
     BallotAudit.CAST: OrdinaryAct(Text("Vote cast", context="record"), visibility=AuditVisibility.ANONYMOUS),
     BallotAudit.ENTERED: PrivilegedAct(
         Text("Vote received by phone or email"),

@@ -221,11 +221,6 @@ class _LoggedRows:
         # tuples, because a poll can have half a million votes.
         self._rows: dict[str, dict[int, dict[RowKey, tuple[LoggedValue, ...]]]] = defaultdict(dict)
         self._closed_poll_ids = set[int]()
-        self._closed_short_ids = set[str]()
-        self._tied_short_ids = set[str]()
-        """The polls that closed in a tie which no draw has broken yet."""
-        self._drawn_short_ids = set[str]()
-        """The polls whose tie the current transaction has broken."""
         self._withdrawn_short_ids = set[str]()
         """The polls whose result the current transaction has withdrawn or replaced."""
         self.late_changes: list[_LateChange] = []
@@ -238,7 +233,6 @@ class _LoggedRows:
         return [key for rows in self._rows[audited.table.name].values() for key in rows]
 
     def apply_entry(self, seq: int, body: Mapping[str, Any], changes: Sequence[RowChange]) -> None:
-        self._track_tie(body)
         if body.get("kind") in (PollAudit.RESULT_WITHDRAWN, PollAudit.TIME_WITHDRAWN, PollAudit.TIME_CHANGED):
             self._withdrawn_short_ids.add(str(body.get("subject")))
         for change in changes:
@@ -262,7 +256,6 @@ class _LoggedRows:
             if change.table_name == _POLL_TABLE.name and change.values.get("state") == PollStatus.CLOSED
         )
         if changes:
-            self._drawn_short_ids.clear()
             self._withdrawn_short_ids.clear()
 
     def _find_withdrawn_poll(self, audited: AuditedTable, change: RowChange) -> _Values | None:
@@ -285,17 +278,6 @@ class _LoggedRows:
         poll = self._find_withdrawn_poll(audited, change)
         return poll is not None and poll["method"] == "availability" and change.values.keys() == {"result"}
 
-    def _track_tie(self, body: Mapping[str, Any]) -> None:
-        """Accept one draw for a poll whose first logged result is a tie. Any other entry may have been appended."""
-        match body:
-            case {"kind": PollAudit.DRAWN, "subject": poll} if poll in self._tied_short_ids:
-                self._tied_short_ids.remove(poll)
-                self._drawn_short_ids.add(poll)
-            case {"kind": PollAudit.CLOSED, "subject": poll} if poll not in self._closed_short_ids:
-                self._closed_short_ids.add(poll)
-                if _reports_tie(body):
-                    self._tied_short_ids.add(poll)
-
     def _apply(self, audited: AuditedTable, change: RowChange) -> None:
         rows = self._rows[change.table_name].setdefault(change.key[0], {})
         if change.action is RowAction.DELETE:
@@ -309,7 +291,7 @@ class _LoggedRows:
             rows[change.key] = tuple(intern(value) if isinstance(value, str) else value for value in values)
 
     def _is_allowed_after_close(self, audited: AuditedTable, change: RowChange) -> bool:
-        """Return whether a change is one of those that an erasure or the draw for a tie makes."""
+        """Return whether a change is one of those that an erasure makes."""
         earlier = self.find(audited, change.key)
         if earlier is None or change.action is not RowAction.UPDATE:
             return False
@@ -318,17 +300,7 @@ class _LoggedRows:
             allowed.add("reason")
         if audited.table is _POLL_TABLE and earlier["participant_numbers"]:
             allowed.update(("question", "options"))
-        if audited.table is _POLL_TABLE and _format_poll_id(earlier) in self._drawn_short_ids:
-            allowed.add("result")
         return all(name in allowed or earlier.get(name) == value for name, value in change.values.items())
-
-
-def _reports_tie(body: Mapping[str, Any]) -> bool:
-    match body:
-        case {"facts": {"outcome": {"reason": "tie"}}}:
-            return True
-        case _:
-            return False
 
 
 def _format_poll_id(poll: Mapping[str, Any]) -> str:

@@ -232,7 +232,7 @@ async def test_the_only_poll_is_cancelled_only_after_it_is_picked(world: World) 
     assert await list_audit_facts(world, "poll.cancelled")
 
 
-@pytest.mark.parametrize("line", ["/poll tiebreak", "/decision minority"])
+@pytest.mark.parametrize("line", ["/poll reopen", "/decision minority"])
 async def test_no_form_opens_when_no_entity_qualifies(world: World, line: str) -> None:
     ana, *_ = await create_group(world, members=MEMBERS)
     assert (await ana.send(line, expect="refusal")).text.endswith(

@@ -106,16 +106,6 @@ async def test_debian_rules_name_one_quorum(world: World) -> None:
     assert re.findall(r"At least (\d+)", (await people[0].send("/poll show P-1")).text) == ["7"]
 
 
-async def test_tie_says_who_can_break_it(world: World) -> None:
-    people = await create_group(world)
-    await people[0].send('/poll open "Where?" options:"Lima | Oslo" binding:yes')
-    for person, choice in zip(people, "1212", strict=True):
-        await person.send(f"/vote P-1 {choice}")
-    assert "A facilitator can break the tie." in (await world.advance(days=7)).get_poll_outcome()
-    assert ((await people[0].send("/poll show P-1")).text).count("break the tie") == 1
-    assert "D-1" not in (await people[0].send("/decision list")).text
-
-
 async def test_comment_that_delays_the_outcome_says_so(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send(f"/charter propose {GNSO}")

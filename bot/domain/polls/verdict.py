@@ -115,8 +115,6 @@ class Verdict:
     """Debian method: each option with the ballots that rank it above and below the default option."""
     winner_count: int = 0
     """The number of leading entries in `option_totals` that won."""
-    was_tie_broken_by_draw: bool = False
-    """Whether a public draw broke a tie."""
 
     @property
     def has_no_result(self) -> bool:

@@ -32,7 +32,7 @@ def prefill_election_form(ctx: Context, arguments: Mapping[str, Any], form: Form
     values = {
         "question": call.question,
         "role": election.role.value,
-        "seats": str(election.seat_count),
+        "seats": str(selectors.count_seats_to_repeat(ctx.tx, election)),
         "until": f"{election.term_ends_at:%Y-%m-%d}",
     }
     return form.map_fields(

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.errors import CommandError, invalid_argument_error
+from bot.errors import invalid_argument_error
 from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved, PollEndReason
 from bot.i18n import ShortDateTime, Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.optional.elections import domain, permissions, views
+from commands.optional.elections import domain, permissions
 from commands.optional.elections.services import new_election, results
 from commands.polls.domain.events import BindingPollEnded, BindingPollExtending
 from commands.polls.selectors.charter_limits import get_min_poll_duration
@@ -21,11 +21,10 @@ from storage.polls.binding_polls import get_latest_election_poll
 def open_vote_or_seat_winners(ctx: Context, event: BindingPollEnded) -> None:
     """Open the vote after a call for nominations has ended, or seat the winners after the vote.
 
-    Cancelled polls and polls outside elections are ignored. If a vote with a quorum elects nobody, the
-    outgoing officers who stood are disqualified from appointment.
+    Cancelled polls and polls outside elections are ignored.
 
     Raises:
-        CommandError: Nobody stood, the vote could not open, or nobody was elected.
+        CommandError: Nobody stood, the vote could not open, nobody was elected, or a tie left seats undecided.
     """
     poll = event.poll
     if (
@@ -36,15 +35,8 @@ def open_vote_or_seat_winners(ctx: Context, event: BindingPollEnded) -> None:
     election = elections.get_for_poll(ctx.tx, poll)
     if poll.purpose == elections.NOMINATION_BINDING_POLL_KIND:
         results.open_vote(ctx, poll, election)
-    elif event.end_reason is PollEndReason.PASSED:
-        results.seat_winners(ctx, event, election)
     else:
-        if event.is_quorate:
-            results.disqualify_rejected(ctx, election)
-        raise CommandError(
-            Text("No one was elected. You can reopen nominations."),
-            buttons=(views.make_repeat_election_button(poll),),
-        )
+        results.apply_result(ctx, event, election)
 
 
 def require_valid_extension(ctx: Context, event: BindingPollExtending) -> None:

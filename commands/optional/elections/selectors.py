@@ -8,7 +8,7 @@ from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from storage.members import memberships
 from storage.offices import elections
-from storage.offices.elections import Candidate, Election
+from storage.offices.elections import Candidate, CandidateStatus, Election
 from storage.session import UnitOfWork
 
 
@@ -22,6 +22,16 @@ def find_own_candidacy(ctx: Context, candidates: Iterable[Candidate]) -> Candida
     if ctx.membership_or_none is None:
         return None
     return find_candidate(candidates, ctx.membership.participant_number)
+
+
+def count_unfilled_seats(election: Election, candidates: Iterable[Candidate]) -> int:
+    """Count the seats to which an election has elected nobody."""
+    return election.seat_count - sum(candidate.status == CandidateStatus.ELECTED for candidate in candidates)
+
+
+def count_seats_to_repeat(tx: UnitOfWork, election: Election) -> int:
+    """Count the seats that a repeat of an election offers: those that it left unfilled, or otherwise all."""
+    return count_unfilled_seats(election, elections.list_candidates(tx, election.id)) or election.seat_count
 
 
 def list_outgoing_office_holders(tx: UnitOfWork, election: Election) -> list[memberships.Member]:

@@ -12,10 +12,8 @@ from commands.common.context import Context
 from commands.optional.elections import permissions, selectors, views
 from commands.optional.elections.commands import OpenElection
 from storage.offices import elections
-from storage.polls import binding_polls
 from storage.polls.binding_polls import get_latest_election_poll
 from storage.polls.polls import Poll
-from storage.session import UnitOfWork
 
 
 def render_election_details(ctx: Context, poll: Poll) -> RelatedDetails:
@@ -58,15 +56,7 @@ def list_election_buttons(
         buttons.append(views.make_decline_button(latest) if is_nominated else views.make_withdraw_button(latest))
     if latest.id != poll.id:
         buttons.append(views.make_show_vote_button(latest))
-    if can_use_command(ctx, get_signature(OpenElection)) and _has_failed(ctx.tx, latest, candidates):
+    unfilled = selectors.count_unfilled_seats(elections.get_for_poll(ctx.tx, poll), candidates)
+    if latest.ended_at is not None and unfilled and can_use_command(ctx, get_signature(OpenElection)):
         buttons.append(views.make_repeat_election_button(poll))
     return buttons
-
-
-def _has_failed(tx: UnitOfWork, latest: Poll, candidates: Sequence[elections.Candidate]) -> bool:
-    """Return whether an election has ended without filling a seat."""
-    return (
-        latest.ended_at is not None
-        and not binding_polls.has_unbroken_tie(tx, latest)
-        and all(candidate.status != elections.CandidateStatus.ELECTED for candidate in candidates)
-    )

@@ -42,7 +42,7 @@ def make_new_election_button(group_id: int) -> Button:
 
 
 def make_repeat_election_button(poll: Poll) -> Button:
-    """Make the button that opens the form for a new election, filled in from a failed one."""
+    """Make the button that opens the form for a new election, filled in from one that left seats unfilled."""
     return button_for(Text("Reopen nominations"), partial(OpenElection, like=unparsed(poll.key)), poll.group_id)
 
 

@@ -10,7 +10,6 @@ from storage.polls.polls import Poll
 # The kinds of messages. The subject of a result is in its `PollPosting`; that of the others is the poll's key.
 POLL_CARD_KIND: Final = "poll card"
 RESULT_MESSAGE_KIND: Final = "poll result"
-DRAW_MESSAGE_KIND: Final = "poll tiebreak"
 CALL_TO_VOTE_MESSAGE_KIND: Final = "poll started"
 NEW_DEADLINE_MESSAGE_KIND: Final = "poll new_deadline"
 RESULT_EMAIL_KEY_PREFIX: Final = "result "
@@ -18,7 +17,6 @@ RESULT_EMAIL_KEY_PREFIX: Final = "result "
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
 OPEN_POLL_JOB: Final = JobType[Poll]("poll opening", "poll")
 CLOSE_POLL_JOB: Final = JobType[Poll]("poll deadline", "poll")
-BREAK_TIE_JOB: Final = JobType[Poll]("poll break_tie", "poll")
 PLAN_REMINDERS_JOB: Final = JobType[Poll]("poll plan_reminders", "poll")
 HOLD_NOTIFICATIONS_JOB: Final = JobType[str]("poll hold_notifications", None, format_subject=str)
 """Its subject is a binding poll's key, by which a group's export finds it, a space and a JSON array of person ids."""

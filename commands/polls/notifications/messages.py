@@ -20,7 +20,7 @@ from commands.polls.selectors.public_calls import format_public_url
 from commands.polls.selectors.requests import get_call_to_vote
 from commands.polls.services.closing.announcing import get_card_thread
 from commands.polls.services.notices import WAIT_FOR_MENTIONS
-from commands.polls.views import announcement, card, draws
+from commands.polls.views import announcement, card
 from commands.polls.views.announcement import OutcomeAnnouncement
 from commands.polls.views.public_calls import format_consultation_notification, render_consultation_card
 from commands.polls.views.requests import make_vote_item
@@ -188,18 +188,3 @@ def render_new_deadline_message(context: MessageContext[UnitOfWork]) -> MessageC
         notification_text=text,
         thread=get_card_thread(context.tx, poll.key, context.address),
     )
-
-
-def render_draw_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the announcement of a tie-breaking draw, or its result once made. Return None without a tie."""
-    poll = polls.find_in_any_group(context.tx, context.subject)
-    if poll is None:
-        return None
-    group = people.get_group(context.tx, poll.group_id)
-    details = build_poll_details(context.tx, poll, group)
-    if details.tie is None:
-        return None
-    thread = get_card_thread(context.tx, poll.key, context.address)
-    if details.tie.drawn_order and (drawn := _render_announcement(context, [poll])):
-        return replace(drawn, reply_to=None, thread=thread)
-    return MessageContent(draws.render_draw_announcement(details), group.locale, thread=thread, is_silent=True)

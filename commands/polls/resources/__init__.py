@@ -16,7 +16,7 @@ from commands.polls.commands.editing import (
     ReschedulePoll,
     StartPoll,
 )
-from commands.polls.commands.managing import BreakTie, RecuseFromPoll, RemindVoters
+from commands.polls.commands.managing import RecuseFromPoll, RemindVoters
 from commands.polls.commands.opening import AskQuestion, OpenConsensusOrPublicCall, OpenPoll
 from commands.polls.commands.recording import RecordDecision
 from commands.polls.commands.viewing import ListPolls, ShowPoll
@@ -52,7 +52,6 @@ RESOURCES = (
     Mutation("polls/{poll}/reopen", ReopenPoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/reschedule", ReschedulePoll, returns="polls/{poll}"),
     Mutation("polls/{poll}/start", StartPoll, returns="polls/{poll}"),
-    Mutation("polls/{poll}/tiebreak", BreakTie, returns="polls/{poll}"),
     Mutation("questions", AskQuestion, returns="polls/{poll}"),
     Mutation("polls/{poll}/answers", AnswerQuestion, returns="polls/{poll}"),
     Mutation("polls/{poll}/answers/remove", DeleteAnswer, returns="polls/{poll}"),

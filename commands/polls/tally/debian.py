@@ -18,7 +18,7 @@ from fractions import Fraction
 
 from bot.errors import CommandError, ErrorCode
 from bot.i18n import Code, Text
-from commands.polls.tally.elections import BallotSet, DrawOrder, PreferenceProfile
+from commands.polls.tally.elections import BallotSet, PreferenceProfile
 from commands.polls.tally.outcomes import (
     DroppedOption,
     PairwiseMatrix,
@@ -33,7 +33,7 @@ from commands.polls.tally.outcomes import (
 from commands.polls.tally.pairwise import add_defeats_transitively, make_pairwise_matrix
 
 
-def count_debian(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
+def count_debian(profile: PreferenceProfile) -> Tally:
     """Count ranked ballots by the Debian method. A tie stands.
 
     Raises:

@@ -12,9 +12,6 @@ from bot.i18n import LazyText, Text, join_and, to_text, verbatim_text
 RankingTiers = tuple[tuple[int, ...], ...]
 """A ranking of option indexes, best first. Options in one tier rank equally, and omitted options rank last."""
 
-DrawOrder = tuple[int, ...]
-"""All option indexes in the order of a public tie-breaking draw, or empty if there was no draw."""
-
 
 @frozen
 class CountOptions:

@@ -10,15 +10,15 @@ from __future__ import annotations
 from collections.abc import Iterable
 from fractions import Fraction
 
-from commands.polls.tally.elections import DrawOrder, PreferenceProfile, RankingTiers
+from commands.polls.tally.elections import PreferenceProfile, RankingTiers
 from commands.polls.tally.outcomes import RoundAction, Tally, TieSubject, VoteCount
 from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
 from commands.polls.tally.transfers import TransferCountState, list_next_preferences
 
 
-def count_instant_runoff(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
+def count_instant_runoff(profile: PreferenceProfile) -> Tally:
     """Count ranked ballots by instant run-off. If a tie is unbroken, all possible winners are reported as tied."""
-    return count_with_tie_breaks(lambda tie_breaker: _run_count(profile, tie_breaker), draw_order)
+    return count_with_tie_breaks(lambda tie_breaker: _run_count(profile, tie_breaker))
 
 
 def _run_count(profile: PreferenceProfile, tie_breaker: TieBreaker) -> Tally:

@@ -6,7 +6,7 @@ from typing import Final
 
 from bot.domain.polls.poll_rules import TallyMethod
 from commands.polls.tally.debian import count_debian
-from commands.polls.tally.elections import BallotSet, DrawOrder, make_preference_profile
+from commands.polls.tally.elections import BallotSet, make_preference_profile
 from commands.polls.tally.instant_runoff import count_instant_runoff
 from commands.polls.tally.outcomes import Tally
 from commands.polls.tally.pairwise import count_schulze
@@ -20,10 +20,10 @@ _COUNT_FUNCTIONS: Final = {
 }
 
 
-def count_ballots(ballot_set: BallotSet, method: TallyMethod, draw_order: DrawOrder = ()) -> Tally:
+def count_ballots(ballot_set: BallotSet, method: TallyMethod) -> Tally:
     """Count ranked ballots. Only Scottish STV fills more than one seat.
 
     Raises:
         CommandError: No ballot is valid.
     """
-    return _COUNT_FUNCTIONS[method](make_preference_profile(ballot_set), draw_order)
+    return _COUNT_FUNCTIONS[method](make_preference_profile(ballot_set))

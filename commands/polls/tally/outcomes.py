@@ -134,7 +134,6 @@ class TieBreakMethod(StrEnum):
     """The way in which a tie was broken, if it was."""
 
     EARLIER_ROUNDS = "earlier rounds"
-    DRAW = "draw"
     IMMATERIAL = "makes no difference"
     """The same options are elected whichever way the tie is broken."""
     UNBROKEN = "unbroken"

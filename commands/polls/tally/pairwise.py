@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from commands.polls.tally.elections import DrawOrder, PreferenceProfile
+from commands.polls.tally.elections import PreferenceProfile
 from commands.polls.tally.outcomes import (
     PairwiseMatrix,
     PairwiseResult,
@@ -38,7 +38,7 @@ def make_pairwise_matrix(profile: PreferenceProfile) -> PairwiseMatrix:
     return PairwiseMatrix(pairs)
 
 
-def count_schulze(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
+def count_schulze(profile: PreferenceProfile) -> Tally:
     """Count ranked ballots by the Schulze method, using winning votes.
 
     A defeat's strength is its winner's votes, and a path of defeats is as strong as its weakest link. One
@@ -60,7 +60,7 @@ def count_schulze(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
                     if end != start:
                         row[end] = max(row[end], min(reach, strength))
     beaten = {option: {other for other in row if row[other] > paths[other][option]} for option, row in paths.items()}
-    return _make_tally(beaten, (matrix, StrongestPaths(paths)), draw_order)
+    return _make_tally(beaten, (matrix, StrongestPaths(paths)))
 
 
 def add_defeats_transitively(beaten: DefeatGraph, defeats: Iterable[PairwiseResult]) -> DefeatGraph:
@@ -74,7 +74,7 @@ def add_defeats_transitively(beaten: DefeatGraph, defeats: Iterable[PairwiseResu
     return beaten
 
 
-def _make_tally(beaten: Mapping[int, set[int]], rounds: tuple[TallyRound, ...], draw_order: DrawOrder) -> Tally:
+def _make_tally(beaten: Mapping[int, set[int]], rounds: tuple[TallyRound, ...]) -> Tally:
     """Rank the options by repeatedly removing the undefeated ones, and elect the first."""
     remaining = list(beaten)
     ranking = []
@@ -85,9 +85,5 @@ def _make_tally(beaten: Mapping[int, set[int]], rounds: tuple[TallyRound, ...], 
     leaders = ranking[0]
     if len(leaders) == 1:
         return Tally(leaders, rounds, ranking=tuple(ranking))
-    if draw_order:
-        winner = min(leaders, key=draw_order.index)
-        tie = Tie(0, TieSubject.SEAT, leaders, winner, TieBreakMethod.DRAW)
-        return Tally((winner,), rounds, ties=(tie,), ranking=tuple(ranking))
     tie = Tie(0, TieSubject.SEAT, leaders, None, TieBreakMethod.UNBROKEN)
     return Tally(leaders, rounds, tied_options=leaders, ties=(tie,), ranking=tuple(ranking))

@@ -18,7 +18,7 @@ from collections.abc import Iterable
 from fractions import Fraction
 from typing import Final
 
-from commands.polls.tally.elections import DrawOrder, PreferenceProfile, RankingTiers, make_no_ballots_error
+from commands.polls.tally.elections import PreferenceProfile, RankingTiers, make_no_ballots_error
 from commands.polls.tally.outcomes import RoundAction, Tally, TieSubject, VoteCount
 from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
 from commands.polls.tally.transfers import TransferCountState, list_next_preferences, make_uncontested_tally
@@ -30,7 +30,7 @@ _Ballots = Iterable[tuple[RankingTiers, int, VoteCount]]
 """Tuples of a ranking, its number of ballots and the value of each ballot."""
 
 
-def count_scottish_stv(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
+def count_scottish_stv(profile: PreferenceProfile) -> Tally:
     """Count ranked ballots by the Scottish rules for the single transferable vote.
 
     Raises:
@@ -41,7 +41,7 @@ def count_scottish_stv(profile: PreferenceProfile, draw_order: DrawOrder) -> Tal
     ballots = [(tiers, number, 1) for tiers, number in profile.counts_by_ranking.items() if len(tiers[0]) == 1]
     if not ballots:
         raise make_no_ballots_error()
-    return count_with_tie_breaks(lambda tie_breaker: _run_count(profile, ballots, tie_breaker), draw_order)
+    return count_with_tie_breaks(lambda tie_breaker: _run_count(profile, ballots, tie_breaker))
 
 
 def _run_count(profile: PreferenceProfile, valid_ballots: _Ballots, tie_breaker: TieBreaker) -> Tally:

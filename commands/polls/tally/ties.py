@@ -1,9 +1,8 @@
-"""Tie-breaking in a count by rounds: first by earlier rounds, then by a public draw.
+"""Tie-breaking in a count by rounds, and finding out whether a tie matters.
 
 The most recent round in which the tied options had different totals decides (Scottish Local Government
-Elections Order 2007, rules 49 and 51). Failing that, a draw orders all options (RFC 3797) and favours the
-one drawn first: it is elected, avoids exclusion, or has its surplus transferred first. Without a draw,
-every way of breaking the tie is tried, and only the options that win in all of them are elected.
+Elections Order 2007, rules 49 and 51). Failing that, every way of breaking the tie is tried, and only the
+options that win in all of them are elected.
 """
 
 from __future__ import annotations
@@ -12,7 +11,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from commands.polls.tally.elections import DrawOrder
 from commands.polls.tally.outcomes import Tally, Tie, TieBreakMethod, TieSubject, TransferRound, VotesByOption
 
 _MAX_RECOUNTS: Final = 24
@@ -23,7 +21,6 @@ _MAX_RECOUNTS: Final = 24
 class TieBreaker:
     """The tie-breaking state of one count, which records every tie."""
 
-    draw_order: DrawOrder = ()
     preset_tie_selections: tuple[int, ...] = ()
     """The options to select, in order, in the first ties that nothing else breaks."""
     ties: list[Tie] = field(default_factory=list)
@@ -48,10 +45,6 @@ class TieBreaker:
         if len(remaining) == 1:
             selected = remaining[0]
             method = TieBreakMethod.EARLIER_ROUNDS
-        elif self.draw_order:
-            select = max if subject is TieSubject.EXCLUSION else min
-            selected = select(remaining, key=self.draw_order.index)
-            method = TieBreakMethod.DRAW
         else:
             index = len(self.unbroken_ties)
             selected = self.preset_tie_selections[index] if index < len(self.preset_tie_selections) else remaining[0]
@@ -72,13 +65,13 @@ class TieBreaker:
         ]
 
 
-def count_with_tie_breaks(count: Callable[[TieBreaker], Tally], draw_order: DrawOrder) -> Tally:
+def count_with_tie_breaks(count: Callable[[TieBreaker], Tally]) -> Tally:
     """Run a count by rounds, recounting with every alternative if a tie cannot be broken.
 
     If the alternatives elect different options, the tally stops at the first unbroken tie and reports the
     options that could still win as tied.
     """
-    first = TieBreaker(draw_order)
+    first = TieBreaker()
     tally = count(first)
     possible = frozenset(tally.elected_and_tied_options)
     certain = possible

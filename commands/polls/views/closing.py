@@ -14,27 +14,22 @@ from bot.rendering.phrases import ensure_full_stop, join_sentences
 from commands.polls.commands.closing import CancelPoll, ReopenPoll
 from commands.polls.domain.changes import (
     Cancellation,
-    DrawAnnounced,
     PollCanceled,
     PostingUndone,
     TimeChosen,
 )
 from commands.polls.domain.details import PollDetails
-from commands.polls.views import draws, labels, lists
+from commands.polls.views import labels, lists
 from commands.polls.views.confirmations import format_saved_reason
 from storage.polls.polls import Poll
 
 
-def render_outcome(closed: PollDetails | DrawAnnounced) -> Reply:
-    """Render the outcome with any tie or draw, or say what it still waits for."""
-    match closed:
-        case PollDetails():
-            assert closed.outcome is not None, "the poll has ended"
-            outcome = closed.outcome
-            text = join_sentences(outcome.explanation, outcome.silence.sentence if outcome.silence else None)
-            return Reply.from_parts(replace(outcome.status_line, text=text), draws.render_tie_details(closed))
-        case DrawAnnounced():
-            return Reply.from_parts(draws.render_draw_announcement(closed.details))
+def render_outcome(closed: PollDetails) -> Reply:
+    """Render the outcome of a poll that the caller has closed."""
+    outcome = closed.outcome
+    assert outcome is not None, "the poll has ended"
+    text = join_sentences(outcome.explanation, outcome.silence.sentence if outcome.silence else None)
+    return Reply.from_parts(replace(outcome.status_line, text=text))
 
 
 def render_execution_failure(error: CommandError) -> Reply:

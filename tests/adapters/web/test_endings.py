@@ -39,7 +39,7 @@ NOT_APPLICABLE = {
     # These need other decision rules, offices or a longer history.
     *("appeal decide", "appeal support", "comment escalate", "decision supersede"),
     *("election expire", "member recall", "objection overrule"),
-    *("poll tiebreak", "privacy anonymise", "privacy keep"),
+    *("privacy anonymise", "privacy keep"),
 }
 """The commands that need a situation which the script does not create. They must say so in a sheet."""
 

@@ -211,22 +211,6 @@ async def test_markdown_works_in_a_right_to_left_page(site: Site) -> None:
     assert "<li>one</li>" in page.text
 
 
-async def test_draw_is_shown_when_announced_and_can_be_verified_when_made(site: Site) -> None:
-    await create_web_group(site)
-    await site.world.get_actor("ben").send("/member join government")
-    await site.world.get_actor("ana").send(f'/poll "Where?" {OPTIONS} binding:yes closes:"in 2 days"')
-    await site.world.get_actor("ana").send("/vote P-1 Accra")
-    await site.world.get_actor("ben").send("/vote P-1 Lima")
-    await site.world.advance(days=3)
-    await site.world.get_actor("ana").send('/poll tiebreak P-1 "Lottery of <Friday>"')
-    announced = await fetch_page_as(site.world.get_actor("ben"), "/harmattan/P-1")
-    assert "Random draw Options Accra Lima Sources of random numbers Lottery of <Friday> Once" in announced
-    await site.world.get_actor("ana").send('/poll tiebreak P-1 "3 7 21"')
-    drawn = (await site.make_client().get("/harmattan/P-1")).visible_text
-    assert re.search("Order of the draw (Accra Lima|Lima Accra) Options", drawn)
-    assert 'convenor draw --pool FILE --source "3 7 21" --pick 2' in drawn
-
-
 async def test_choosing_a_time_closes_the_poll_and_schedules_one_meeting(site: Site) -> None:
     await create_web_group(site)
     await site.world.get_actor("ben").send("/member join government")

@@ -26,7 +26,6 @@ from tests.support.scenarios.linked_accounts import request_link_code
 from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.offices import (
     advance_past_poll,
-    cast_ballots,
     list_roll,
     open_nominations,
     read_reply,
@@ -243,25 +242,6 @@ async def test_delegated_link_cannot_vote_in_election_or_recall(site: Site, is_e
         in (await submit_command(as_kofi, "poll vote", poll=poll, choice="yes", expect="refusal")).visible_text
     )
     assert "own email address or chat account" in (await as_kofi.get(f"/harmattan/{poll}")).visible_text
-
-
-async def test_candidate_cannot_break_own_tie_with_delegated_link(site: Site) -> None:
-    ana, ben = (await make_group(site)).ana, site.world.get_actor("ben")
-    as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await ana.send('/member role "Kofi" facilitator')
-    await open_nominations(ana, ana, ben)
-    await advance_past_poll(site.world)
-    await cast_ballots("P-3", "ana > ben", ana)
-    await cast_ballots("P-3", "ben > ana", ben)
-    await advance_past_poll(site.world)
-    assert (
-        DELEGATED
-        in (
-            await submit_command(
-                as_kofi, "poll tiebreak", poll="P-3", sources="Friday’s EuroMillions draw", expect="refusal"
-            )
-        ).visible_text
-    )
 
 
 @pytest.mark.parametrize(("days", "votes"), [(13, False), (14, True)])
@@ -631,7 +611,7 @@ async def test_used_link_has_no_facilitator_permissions(site: Site) -> None:
     hla, forwarded = site.make_client(), site.make_client()
     await hla.click("Yes", await hla.get(link))
     action, form_data = (await forwarded.get(link)).get_submission("No")
-    payload = encode_payload("poll tiebreak", (("group", "1"), ("poll", decode_payload(form_data["press"])[1]["poll"])))
+    payload = encode_payload("poll remind", (("group", "1"), ("poll", decode_payload(form_data["press"])[1]["poll"])))
     assert (
         "This link has already been used"
         in (await forwarded.post(action, {**form_data, "press": payload}, expect="refusal")).visible_text

@@ -162,12 +162,10 @@ async def test_large_groups_stay_public_when_a_small_one_blocks(world: World) ->
     assert "Some totals are withheld" in page
 
 
-async def test_public_audit_log_has_no_counts_of_a_draw(world: World) -> None:
-    ana = await hold_poll(world, 'options:"Accra | Lima" binding:yes', "1 1 1 1 1 1 2 2 2 2 2 2")
-    await ana.send('/poll tiebreak P-1 "The lottery"')
-    await ana.send('/poll tiebreak P-1 "4 8 15 16 23 42"')
+async def test_public_audit_log_has_no_counts_of_a_tie(world: World) -> None:
+    await hold_poll(world, 'options:"Accra | Lima" binding:yes', "1 1 1 1 1 1 2 2 2 2 2 2")
     log = await read_page(world, "/tea/record.json")
-    assert "poll.drawn" in log
+    assert "poll.closed" in log
     assert "ballots" not in log
 
 

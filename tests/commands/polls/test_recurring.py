@@ -107,7 +107,7 @@ async def test_check_in_keeps_one_card_and_decides_nothing(world: World) -> None
 
 
 @pytest.mark.all_modules
-async def test_check_in_is_not_in_minutes_and_has_no_tiebreak(world: World) -> None:
+async def test_check_in_is_not_in_minutes(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/poll "Which tea?" "Green, Black" every:"tuesday 9:00"')
     await ana.send("/vote P-1 Green")
@@ -117,7 +117,6 @@ async def test_check_in_is_not_in_minutes_and_has_no_tiebreak(world: World) -> N
     await ana.send('/minutes add "We met"')
     await world.advance(hours=2)
     assert "Which tea?" not in (await ana.send("/meeting show M-1")).text
-    assert "are tied" in (await ana.send('/poll tiebreak P-1 "lottery"', expect="refusal")).text
 
 
 async def test_check_in_stops_after_three_rounds_without_votes(world: World) -> None:

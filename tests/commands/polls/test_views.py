@@ -152,7 +152,7 @@ async def test_failed_result_post_matches_approved_view(
     assert format_view(world.get_message("Rejected:")) == snapshot
 
 
-async def test_tie_offers_a_tiebreak_or_a_new_poll(
+async def test_tie_offers_to_repeat_the_poll(
     world: World, twelve_members: list[Actor], snapshot: SnapshotAssertion
 ) -> None:
     people = twelve_members
@@ -161,8 +161,6 @@ async def test_tie_offers_a_tiebreak_or_a_new_poll(
     await world.advance(days=7)
     assert format_view(world.get_message("Tie.")) == snapshot
     assert "Repeat poll" in (await people[1].send("/poll P-1")).text, "every member can post polls here"
-    await people[0].send("/poll P-1")
-    assert "such as a future lottery" in " ".join((await people[0].click("Break tie", expect="prompt")).text.split())
 
 
 async def test_failed_card_names_the_stakeholder_group_without_a_majority(

@@ -142,8 +142,6 @@ async def _simulate_week(world: World) -> None:
     await dan.send('/comment P-1 "Nobody replies to this"')
     await world.get_actor("eve").send('/comment P-1 "Nobody answers this"')
     await world.advance(days=3)
-    await ana.send('/poll tiebreak P-4 "A lottery"')
-    await ana.send('/poll tiebreak P-4 "4 8 15"')
     await ana.send('/objection respond O-2 "Cut" unchanged')
     await ben.send("/objection resolve O-2")
     await world.advance(days=4)

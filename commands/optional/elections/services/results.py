@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from bot.domain.members import Role
 from bot.errors import CommandError
-from bot.framework.events import MembersChanged
-from bot.i18n import Text
+from bot.framework.events import MembersChanged, PollEndReason
+from bot.i18n import LazyText, Plural, Text
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.common.offices import office_changes
 from commands.common.offices.terms_of_office import Office
-from commands.optional.elections import domain, views
+from commands.optional.elections import domain, selectors, views
 from commands.optional.elections.services import candidacy
 from commands.polls.domain.events import BindingPollEnded
 from commands.polls.selectors.charter_limits import get_min_poll_duration
@@ -70,18 +70,44 @@ def open_vote(ctx: Context, call: Poll, election: Election) -> None:
         )
 
 
-def seat_winners(ctx: Context, event: BindingPollEnded, election: Election) -> None:
-    """Seat the winners, and end the outgoing holders' terms."""
-    tx = ctx.tx
-    poll = event.poll
-    candidates = elections.list_candidates(tx, election.id)
+def apply_result(ctx: Context, event: BindingPollEnded, election: Election) -> None:
+    """Seat the winners of the vote. A holder who is tied stays in office, and is not disqualified.
+
+    If a vote with a quorum elects nobody, no term ends, but the holders whom it rejected are disqualified.
+
+    Raises:
+        CommandError: Nobody was elected, or a tie left seats undecided. Those who won outright stay seated.
+    """
+    candidates = elections.list_candidates(ctx.tx, election.id)
     by_option = {candidate.option_number - 1: candidate for candidate in candidates if candidate.option_number}
-    winners = _get_winners(ctx, event, election, by_option)
-    outgoing = [candidate for candidate in candidates if candidate.is_term_at_stake and candidate not in winners]
+    tied = [by_option[index] for index in event.tied_indexes]
+    at_stake = [candidate for candidate in candidates if candidate.is_term_at_stake and candidate not in tied]
+    has_passed = event.end_reason is PollEndReason.PASSED
+    if has_passed or event.winner_indexes:
+        _seat_winners(ctx, event.poll, election, _get_winners(ctx, event, election, by_option), at_stake)
+    elif event.is_quorate:
+        _disqualify_rejected(ctx, election, at_stake)
+    if has_passed:
+        return
+    text: LazyText = Text("No one was elected. You can reopen nominations.")
+    if tied:
+        text = Plural(
+            "{n} seat is undecided. You can reopen nominations.",
+            "{n} seats are undecided. You can reopen nominations.",
+            n=selectors.count_unfilled_seats(election, candidates),
+        )
+    raise CommandError(text, buttons=(views.make_repeat_election_button(event.poll),))
+
+
+def _seat_winners(
+    ctx: Context, poll: Poll, election: Election, winners: Sequence[Candidate], at_stake: Sequence[Candidate]
+) -> None:
+    """Seat the winners, and end the terms at stake that they do not renew."""
     for rank, candidate in enumerate(winners, 1):
         _award_seat(ctx, poll, election, candidate)
         candidate.status = CandidateStatus.ELECTED
         candidate.rank = rank
+    outgoing = [candidate for candidate in at_stake if candidate not in winners]
     for candidate in outgoing:
         _end_term(ctx, poll, election, candidate)
     ctx.emit_event(MembersChanged(tuple(candidate.participant_number for candidate in (*winners, *outgoing))))
@@ -94,9 +120,6 @@ def _get_winners(
     poll = event.poll
     standing = [candidate for candidate in by_option.values() if candidate.is_standing]
     winners = [by_option[index] for index in event.winner_indexes] if poll.options else standing
-    if standing and not winners:
-        text = Text("None of the remaining candidates won a seat. You can reopen nominations.")
-        raise CommandError(text, buttons=(views.make_repeat_election_button(poll),))
     if not any(candidate.is_standing for candidate in winners):
         text = Text("All candidates have withdrawn or left the group. You can reopen nominations.")
         raise CommandError(text, buttons=(views.make_repeat_election_button(poll),))
@@ -125,16 +148,13 @@ def _award_seat(ctx: Context, poll: Poll, election: Election, candidate: Candida
         office_changes.change_office(ctx, member, office, poll)
 
 
-def disqualify_rejected(ctx: Context, election: Election) -> None:
-    """Disqualify the outgoing officers who stood and were not re-elected, so that no appointment renews them."""
+def _disqualify_rejected(ctx: Context, election: Election, at_stake: Sequence[Candidate]) -> None:
+    """Disqualify the officers who stood and were not re-elected, so that no appointment renews them."""
     if not _is_for_officers(election):
         return
-    for candidate in elections.list_candidates(ctx.tx, election.id):
-        if (
-            candidate.is_term_at_stake
-            and candidate.option_number
-            and (member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant_number))
-        ):
+    for candidate in at_stake:
+        member = memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant_number)
+        if candidate.option_number and member:
             office_changes.disqualify_member(ctx, member, election.role, election.term_ends_at)
 
 

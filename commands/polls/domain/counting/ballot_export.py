@@ -8,7 +8,6 @@ from collections.abc import Iterable, Sequence
 from bot.domain.polls.choices import Ranking
 from bot.domain.polls.methods import ABSTAIN, VotingMethod
 from bot.domain.polls.poll_rules import PollRules, TallyMethod
-from bot.domain.random_draw import draw_random_order
 from bot.frozen import frozen
 from commands.polls.domain.counting.elections import make_ballot_set
 from commands.polls.tally.blt import format_blt
@@ -34,7 +33,6 @@ def export_ballots(
     rules: PollRules,
     eligible_voters: int,
     votes: Iterable[tuple[str, str, int]],
-    sources: Sequence[str] = (),
 ) -> BallotExport | None:
     """Export ranked ballots as a BLT file.
 
@@ -45,7 +43,6 @@ def export_ballots(
         rules: The poll's rules.
         eligible_voters: The size of the voter roll, for Debian's quorum.
         votes: Tuples of voter name, stored choice and number of ballots. Names are empty in a secret poll.
-        sources: The random sources of the draw that broke a tie, if any.
 
     Returns:
         The export, or None if the poll uses another method, has an affiliation cap, or has only abstentions.
@@ -59,6 +56,5 @@ def export_ballots(
     ballot_set = make_ballot_set(rules, options, eligible_voters, ranking_counts.items())
     rankings = [(name, number, Ranking.parse(choice).tiers) for name, choice, number in cast]
     content = format_blt(options, rules.seat_count, question, rankings, ballot_set.withdrawn_indexes)
-    draw_order = tuple(number - 1 for number in draw_random_order(sources, len(options))) if sources else ()
-    tally = count_ballots(ballot_set, rules.tally_method or TallyMethod.IRV, draw_order)
+    tally = count_ballots(ballot_set, rules.tally_method or TallyMethod.IRV)
     return BallotExport(f"{short_id}.blt", content, ballot_set, tally)

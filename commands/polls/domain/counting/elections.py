@@ -1,4 +1,4 @@
-"""Counting of a ranked poll by its tally method, with an optional tie-breaking draw."""
+"""Counting of a ranked poll by its tally method."""
 
 from __future__ import annotations
 
@@ -40,7 +40,6 @@ def count_election(
     options: Sequence[str],
     eligible_voters: int,
     ranking_counts: Iterable[tuple[str, int]],
-    draw_order: Sequence[int] = (),
 ) -> ElectionResult:
     """Count ranked ballots by the poll's tally method.
 
@@ -49,20 +48,16 @@ def count_election(
         options: The option labels.
         eligible_voters: The size of the voter roll, for Debian's quorum.
         ranking_counts: Each ranking as a stored choice, with its number of ballots.
-        draw_order: Zero-based option indexes in the order of a tie-breaking draw (RFC 3797), if there was one.
     """
     ballot_set = make_ballot_set(rules, options, eligible_voters, ranking_counts)
     candidates = tuple(map(format_option_key, ballot_set.active_option_indexes))
     try:
-        tally = count_ballots(ballot_set, rules.tally_method or TallyMethod.IRV, tuple(draw_order))
+        tally = count_ballots(ballot_set, rules.tally_method or TallyMethod.IRV)
     except CommandError:
         # No ballot is valid: each is blank or has several first preferences, which Scottish STV rejects.
-        drawn = [format_option_key(option) for option in draw_order if option in ballot_set.active_option_indexes]
-        if drawn and ballot_set.ballot_counts:
-            return ElectionResult(tuple(drawn[: rules.seat_count]))
         return ElectionResult((), tied_keys=candidates)
     if rules.tally_method is TallyMethod.SCHULZE and rules.seat_count > 1:
-        return _fill_seats(tally.ranking, rules, draw_order)
+        return _fill_seats(tally.ranking, rules)
     winners = tuple(
         format_option_key(option) for option in tally.elected_and_tied_options if option not in tally.tied_options
     )
@@ -79,13 +74,11 @@ def count_election(
     )
 
 
-def _fill_seats(order: Sequence[Sequence[int]], rules: PollRules, draw_order: Sequence[int]) -> ElectionResult:
+def _fill_seats(order: Sequence[Sequence[int]], rules: PollRules) -> ElectionResult:
     """Fill the seats from a ranking whose tiers hold equally ranked options.
 
-    Equally ranked candidates who cannot all be elected remain tied unless there is a draw.
+    Equally ranked candidates who cannot all be elected remain tied.
     """
-    if draw_order:
-        order = [(option,) for tier in order for option in sorted(tier, key=draw_order.index)]
     winners: list[int] = []
     tied: list[int] = []
     for tier in order:

@@ -13,7 +13,6 @@ from bot.domain.polls.choices import parse_option_key
 from bot.domain.polls.methods import ABSTAIN
 from bot.domain.polls.poll_rules import PollRules
 from bot.domain.polls.results import PollResult
-from bot.domain.polls.thresholds import MAJORITY
 from bot.domain.polls.verdict import ResultReason
 
 _FINALIST_COUNT: Final = 2
@@ -22,7 +21,7 @@ _FINALIST_COUNT: Final = 2
 def can_lead_to_runoff(rules: PollRules, option_count: int) -> bool:
     """Return whether the rules prescribe a further ballot if this one has no winner.
 
-    Without a threshold they do not, because a plurality wins and a draw breaks a tie.
+    Without a threshold they do not, because a plurality wins.
     """
     return rules.has_runoff and rules.threshold is not None and not _is_final_ballot(rules, option_count)
 
@@ -41,11 +40,6 @@ def list_runoff_candidates(rules: PollRules, options: Sequence[str], result: Pol
     totals = {key: votes for key, votes in result.overall_row.totals_by_choice if key != ABSTAIN}
     min_votes = sorted(totals.values(), reverse=True)[_FINALIST_COUNT - 1]
     return tuple(options[parse_option_key(key)] for key, votes in totals.items() if votes >= min_votes)
-
-
-def is_tie_decided_by_lot(rules: PollRules, option_count: int) -> bool:
-    """Return whether this is a second ballot between two candidates, in which a simple majority elects."""
-    return _is_final_ballot(rules, option_count) and rules.threshold == MAJORITY
 
 
 def _is_final_ballot(rules: PollRules, option_count: int) -> bool:

@@ -11,7 +11,7 @@ from dataclasses import replace
 from bot.domain.polls.choices import format_option_key
 from bot.domain.polls.houses import list_failing_houses
 from bot.domain.polls.methods import ABSTAIN, NEUTRAL_CHOICES, NO, OBJECT, YES, VotingMethod
-from bot.domain.polls.poll_rules import PollRules, RollSize
+from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod
 from bot.domain.polls.results import BallotCount, ObjectionCounts, PollResult, ResultRow
 from bot.domain.polls.thresholds import MAJORITY, Threshold, ThresholdBase
 from bot.domain.polls.verdict import ResultReason, Verdict
@@ -111,7 +111,6 @@ def determine_result(
     objections: ObjectionCounts,
     *,
     election_result: ElectionResult | None = None,
-    drawn_winner: str | None = None,
 ) -> PollResult:
     """Apply the quorums, vetoes and thresholds to vote totals and return the result.
 
@@ -124,11 +123,10 @@ def determine_result(
         merged_row: The combined totals of the groups whose counts are withheld, if any.
         objections: The objections to the poll.
         election_result: The result of counting the rankings, in a ranked poll.
-        drawn_winner: The tied option that a draw selected, if any.
     """
     if rules.is_uncontested_election:
         return _determine_uncontested_result(rules, overall, group_rows, merged_row)
-    leaders = (drawn_winner,) if drawn_winner else _list_leaders(rules.method, overall)
+    leaders = _list_leaders(rules.method, overall)
     if len(leaders) == 1 or not rules.method.has_custom_options:  # In a tie, there is no option to test.
         overall = _apply_threshold(rules.threshold, overall, leaders)
         group_rows = tuple(
@@ -143,6 +141,18 @@ def determine_result(
         winners = election_result.winner_keys
     passed = verdict.reason in _PASSING_REASONS and overall.voted_count >= overall.decision_quorum
     return PollResult(rules.method, passed, winners, verdict, overall, group_rows, merged_row)
+
+
+def needs_determination_by_person(rules: PollRules, result: PollResult) -> bool:
+    """Return whether a person must determine the outcome.
+
+    This applies where the votes only inform a facilitator, and to a tie that is broken by a casting vote
+    (Debian Constitution, section A.5.8).
+    """
+    reason = result.verdict.reason
+    return reason is ResultReason.NEEDS_DETERMINATION or (
+        reason is ResultReason.TIE and rules.tally_method is TallyMethod.DEBIAN
+    )
 
 
 def _list_leaders(method: VotingMethod, overall: ResultRow) -> tuple[str, ...]:

@@ -101,22 +101,6 @@ async def test_coordinators_appoint_further_facilitators(world: World, steering_
     assert await list_holders(world, Role.FACILITATOR) == {"ben", "gus"}
 
 
-async def test_non_candidate_facilitator_enters_the_tiebreak_numbers(world: World, steering_group: list[Actor]) -> None:
-    ana, ben, chi, dan, eve, *_ = steering_group
-    await open_nominations(ana, ben, chi)
-    await advance_past_poll(world)
-    await cast_ballots("P-3", "ben > chi", ben, dan)
-    await cast_ballots("P-3", "chi > ben", chi, eve)
-    await advance_past_poll(world)
-    await ana.send('/poll tiebreak P-3 "EuroMillions of friday"')
-    assert "Enter the published random numbers" in "".join((await world.advance(days=3)).list_dms("ana"))
-    await ana.send('/poll tiebreak P-3 "3 7 21 31"')
-    assert "Elected: " in "".join((await world.advance(days=8)).list_dms("eve"))
-    details = await read_reply(eve, "/poll show P-3")
-    assert "EuroMillions of friday" in details
-    assert "3 7 21 31" in details
-
-
 async def test_a_member_who_is_marked_as_away_gets_no_reminders(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send('/member away "in 30 days" who:@gus')

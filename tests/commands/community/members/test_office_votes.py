@@ -352,22 +352,6 @@ async def test_other_polls_cannot_crowd_out_a_recall(world: World, steering_grou
     await ben.send("/member recall @ana")
 
 
-async def test_candidate_cannot_break_a_tie_or_leave_it_unbroken(world: World, steering_group: list[Actor]) -> None:
-    ana, ben, chi, dan, *_ = steering_group
-    await open_nominations(ana, ana, ben)
-    await advance_past_poll(world)
-    await cast_ballots("P-3", "ana > ben", ana, chi)
-    await cast_ballots("P-3", "ben > ana", ben, dan)
-    await advance_past_poll(world)
-    assert "you are the subject" in await read_refusal(ana, '/poll tiebreak P-3 "EuroMillions of friday"')
-    assert "draw" not in await read_reply(ana, "/inbox")
-    await read_refusal(ana, "/group close confirmed:yes")
-    posts = (await world.advance(days=14)).step.posts
-    assert any(post.channel_name == "#main" and post.text.endswith("P-3") for post in posts), "the result is announced"
-    assert "Elected:" in await read_reply(chi, "/poll show P-3")
-    assert len(await list_audit_facts(world, "election.seat_assigned")) == 1
-
-
 async def test_no_channel_is_removed_during_a_vote(steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send("/group channel group:Steering", "#second")

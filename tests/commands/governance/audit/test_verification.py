@@ -290,7 +290,7 @@ async def test_vote_is_checked_whichever_group_it_names(world: World) -> None:
     assert list_problems(world.url) == describe_change("Vote of dan (#4) in P-1", "choice")
 
 
-async def test_appended_draw_cannot_replace_a_result(world: World) -> None:
+async def test_appended_entry_cannot_replace_a_result(world: World) -> None:
     await create_history(world)
     await play_lines(
         world,
@@ -301,19 +301,13 @@ async def test_appended_draw_cannot_replace_a_result(world: World) -> None:
         cleo: /vote P-4 Green
         dan: /vote P-4 Black
         +2d
-        ben: /poll tiebreak P-4 "Friday’s lottery"
-        +3d
-        ben: /poll tiebreak P-4 "3 14 15 22 38"
         """,
     )
-    assert PollAudit.DRAWN in await list_audit_kinds(world)
     await assert_verified(world)
 
     def forge(tx: UnitOfWork) -> None:
-        for number in (1, 4):  # P-1 had no tie, and that of P-4 has been broken.
-            for kind in (PollAudit.CLOSED, PollAudit.DRAWN):
-                facts = {"outcome": {"reason": "tie"}}
-                audit.append_entry(tx, 1, kind, world.now, actor=None, subject=f"P-{number}", facts=facts)
+        for number in (1, 4):
+            audit.append_entry(tx, 1, PollAudit.CLOSED, world.now, actor=None, subject=f"P-{number}")
             tx.get_one(Poll, number).result = None
 
     await world.app.store.write(forge)

@@ -23,8 +23,6 @@ from tests.support.scenarios.elections import (
 )
 from tests.support.scenarios.poll_group import list_audit_facts
 
-DRAW_SEED = "3 7 21 31"
-
 
 async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben, chi, dan, eve, fay = await import_electorate(world, "ben", "chi", "dan", "eve", "fay")
@@ -195,13 +193,11 @@ async def test_erased_candidates_name_is_removed_everywhere(world: World) -> Non
     await cast_election_votes("zork > chi > ben", ana, ben)
     await cast_election_votes("zork > ben > chi", chi, zork)
     await world.advance(hours=1)
-    await ana.send('/poll tiebreak P-2 "EuroMillions of friday"')
-    assert "Elected: zork and" in (await ana.send(f'/poll tiebreak P-2 "{DRAW_SEED}"')).text
     assert "Should ana replace zork as coordinator?" in (await ana.send("/member recall @zork")).text
     await cast_election_votes("no", *people, on="P-3")
     await zork.send_dm("/privacy erase confirmed:yes")
     assert not list_columns_containing(await world.read_db(dump_cells), "zork")
-    assert "Elected: participant 4 and" in (await ben.send("/poll P-2")).text
+    assert "Elected: participant 4." in (await ben.send("/poll P-2")).text
     assert "replace participant 4 as coordinator?" in (await ben.send("/poll P-3")).text
 
 

@@ -16,7 +16,6 @@ from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.results import BallotCount, PollResult
 from bot.domain.polls.thresholds import MAJORITY, Threshold
 from bot.domain.polls.verdict import ResultReason
-from commands.polls.domain.counting.draws import list_draw_option_keys
 from commands.polls.domain.counting.quorum import NO_QUORUM_EXCLUSIONS
 from commands.polls.domain.counting.silence import UnnotifiedVoter, list_silent_groups, withhold_decision
 from commands.polls.domain.counting.verdict import count_poll
@@ -171,11 +170,10 @@ def test_secret_rejection_does_not_say_which_requirement_failed() -> None:
     )
 
 
-def test_secret_tie_under_a_stakeholder_threshold_gets_no_second_result() -> None:
+def test_secret_tie_under_a_stakeholder_threshold_has_no_totals() -> None:
     rules = replace(SECRET_BALANCED, method=VotingMethod.APPROVAL)
     result = publish_result(rules, make_roll(civil=5, youth=5), make_counts(civil={"#1|#2": 5}, youth={"#1|#2": 5}))
     assert result.verdict.option_totals == (("#1", None), ("#2", None))
-    assert not list_draw_option_keys(rules, OPTIONS, result)
 
 
 def test_single_secret_vote_gives_no_result() -> None:

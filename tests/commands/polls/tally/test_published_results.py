@@ -184,25 +184,16 @@ def test_earlier_round_breaks_tie() -> None:
             TieBreakMethod.EARLIER_ROUNDS,
         ),
         (TieSubject.SURPLUS, (0, 1, 2), [(2, 1, 0), (4, 4, 3), (5, 5, 5)], 0, TieBreakMethod.EARLIER_ROUNDS),
-        (
-            TieSubject.EXCLUSION,
-            (0, 2),
-            [(5, 4, 5)],
-            0,
-            TieBreakMethod.DRAW,
-        ),  # Option 2 was drawn before option 0, so it continues.
-        (TieSubject.SURPLUS, (0, 2), [(5, 4, 5)], 2, TieBreakMethod.DRAW),
-        (TieSubject.SURPLUS, (0, 1, 2), [(6, 4, 6), (5, 5, 5)], 2, TieBreakMethod.DRAW),
     ],
 )
-def test_ties_are_broken_by_earlier_rounds_then_draw(
+def test_ties_are_broken_by_earlier_rounds(
     subject: TieSubject,
     tied: tuple[int, ...],
     rounds: list[tuple[int, ...]],
     selected: int,
     method: TieBreakMethod,
 ) -> None:
-    tie_breaker = TieBreaker(draw_order=(1, 2, 0))
+    tie_breaker = TieBreaker()
     history = [{option: Fraction(votes) for option, votes in enumerate(item)} for item in rounds]
     assert tie_breaker.break_tie(4, tied, subject, history) == selected
     assert [(tie.round_number, tie.tied_options, tie.break_method) for tie in tie_breaker.ties] == [(4, tied, method)]
