@@ -21,8 +21,6 @@ class ErrorCode(StrEnum):
     """The category of an error. The values are stable, because programs read them from `convenor play --json`."""
 
     NOT_ALLOWED = "not_allowed"
-    NEW_LINK_REQUIRED = "new_link_required"
-    """An objection through a personal link that no longer signs anybody in. It occurs only on web pages."""
     NOT_FOUND = "not_found"
     MALFORMED = "malformed"
     CONFLICT = "conflict"

@@ -57,7 +57,6 @@ AREAS = {
     },
     "disclosure": {
         "bot/framework": "visibility",
-        "commands/governance/objections/services": "anonymous",
         "commands/polls": "domain/disclosure resources/results resources/votes selectors/counts selectors/details",
     },
     "notifications": {"bot/domain": "delivery_log", "commands/common/delivery": "[a-z]*"},

@@ -29,11 +29,7 @@ MAX_DELIVERY_WAIT: Final = timedelta(seconds=1.5)
 _POLL_INTERVAL_SECONDS: Final = 0.05
 _SAVED_TEXTS: Final = {
     "Objection posted: “{reason}”": Text("Objection saved but not yet posted: “{reason}”", reason=""),
-    "Objection posted anonymously: “{reason}”": Text(
-        "Anonymous objection saved but not yet posted: “{reason}”", reason=""
-    ),
     "Dispute posted: “{reason}”": Text("Dispute saved but not yet posted: “{reason}”", reason=""),
-    "Dispute posted anonymously: “{reason}”": Text("Anonymous dispute saved but not yet posted: “{reason}”", reason=""),
     "Comment posted: “{reason}”": Text("Comment saved but not yet posted: “{reason}”", reason=""),
 }
 """Corrections for what is posted by editing a card. It is valid anyway, so the rest of the reply is kept."""

@@ -11,7 +11,7 @@ from bot.domain.delivery_log import DeliveryReason
 from bot.i18n import Text
 from bot.ids import PersonId
 from bot.ports.store import MAX_INVITATIONS_PER_DAY, EmailQuota, TrackedEmail
-from storage.account import delivery_log
+from storage.account import delivery_log, notifications
 from storage.db.base import (
     Model,
     RetainedStrings,
@@ -128,7 +128,7 @@ def record_bounce(session: Session, email: TrackedEmail, now: datetime) -> None:
     address = ChannelRef.for_private_conversation(email.account)
     entries = delivery_log.mark_returned(session, address, email.sent_at, DeliveryReason.BOUNCED, now)
     notified_voters.record_bounced(session, entries)
-    delivery_log.schedule_fallback(session, address, entries, now)
+    notifications.MESSAGE_REFUSED_JOB.schedule(session, str(address), now)
 
 
 def record_late_refusal(session: Session, email: TrackedEmail, now: datetime) -> None:
@@ -137,8 +137,7 @@ def record_late_refusal(session: Session, email: TrackedEmail, now: datetime) ->
     entries = delivery_log.mark_returned(session, address, email.sent_at, DeliveryReason.REJECTED, now)
     notified_voters.record_bounced(session, entries)
     if person_id := session.exec(select(col(Account.person_id)).where(Account.ref == email.account)).first():
-        if not any(entry.is_confidential for entry in entries):  # Others can see the state of an invitation.
-            invitations.requeue_invitations(session, person_id)
+        invitations.requeue_invitations(session, person_id)
         delivery_log.schedule_notification_planning(session, person_id, now + _RETURNED_EMAIL_DELAY)
 
 

@@ -8,7 +8,7 @@ from typing import Annotated
 import fastapi
 from fastapi import Depends
 
-from adapters.common.command_paths import CHANGE_EMAIL_PATH, RAISE_OBJECTION_PATH, SIGN_OUT_PATH
+from adapters.common.command_paths import CHANGE_EMAIL_PATH, SIGN_OUT_PATH
 from adapters.common.html.renderer import get_title_from_blocks
 from adapters.common.links.claims import LinkClaims, SessionClaims
 from adapters.common.links.sessions import FormSubmission
@@ -18,8 +18,6 @@ from adapters.web.routing import create_page_router, get_return_path, make_redir
 from adapters.web.services.requests import make_page_claims, make_request
 from adapters.web.services.sign_in import (
     CHANGE_EMAIL_TEXTS,
-    OBJECTION_EMAIL_TEXTS,
-    OBJECTION_FIELDS,
     SIGN_IN_EMAIL_TEXTS,
 )
 from adapters.web.services.site import WebSite
@@ -27,7 +25,6 @@ from bot.contracts.interactions import RequestSource
 from bot.errors import CommandError
 from bot.framework.permissions import require_permission
 from bot.i18n import LazyText, Text
-from bot.parse.values import MAX_FIELD_LENGTH
 
 router = create_page_router()
 
@@ -72,9 +69,6 @@ async def submit_sign_in_form(
         return await site.sign_in.sign_in_with_code(code, http_request)
     claims = LinkClaims(return_path=get_return_path(http_request))
     texts = replace(SIGN_IN_EMAIL_TEXTS, button_label=Text("Sign in")) if claims.return_path else SIGN_IN_EMAIL_TEXTS
-    if objection := {name: value[:MAX_FIELD_LENGTH] for name, value in submission.fields if name in OBJECTION_FIELDS}:
-        claims = LinkClaims(command_path=RAISE_OBJECTION_PATH, command_arguments=objection)
-        texts = OBJECTION_EMAIL_TEXTS
     return await site.sign_in.send_link_email(submission.get_field_value("mail"), claims, http_request, texts)
 
 

@@ -51,8 +51,7 @@ def collect_pending_inbox_items(
     pending = planner.index_pending_items_by_key(items)
     for key, item in pending.items():
         if mention_routes and item.group_id is None:  # Any channel will do, but must not learn what it is.
-            privacy = Privacy.CONFIDENTIAL if item.policy.is_confidential else Privacy.PRIVATE
-            policy = replace(item.policy, privacy=privacy, label=UNNAMED_ITEM_LINE)
+            policy = replace(item.policy, privacy=Privacy.PRIVATE, label=UNNAMED_ITEM_LINE)
             pending[key] = replace(item, group_id=min(mention_routes), policy=policy)
     return pending
 

@@ -42,20 +42,12 @@ class ResponseRequest:
 
 @frozen
 class ObjectionPosted:
-    """An objection was raised or reworded under its author's name."""
+    """An objection was raised or reworded."""
 
     objection: Objection
     request: ResponseRequest
     vote_notice: LazyText | None
     """What it means for the author's vote."""
-
-
-@frozen
-class AnonymousObjectionPosted:
-    """An anonymous objection was raised or reworded."""
-
-    objection: Objection
-    is_author_reachable: bool
 
 
 @frozen
@@ -83,9 +75,7 @@ class DiscussionCommentPosted:
     delivery_warnings: Sequence[Block]
 
 
-SubmissionReceipt = (
-    ObjectionPosted | AnonymousObjectionPosted | ObjectionMaintained | CommentPosted | DiscussionCommentPosted
-)
+SubmissionReceipt = ObjectionPosted | ObjectionMaintained | CommentPosted | DiscussionCommentPosted
 
 
 @frozen

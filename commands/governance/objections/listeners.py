@@ -8,7 +8,7 @@ from bot.rendering.phrases import format_participant
 from commands.common.context import Context
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.domain import Submission
-from commands.governance.objections.services import anonymous, raising, responding, settling
+from commands.governance.objections.services import raising, responding, settling
 from commands.governance.objections.views import confirmations
 from commands.polls.domain.events import PollReworded, VoteChanged
 from storage.account import delivery_log
@@ -35,8 +35,6 @@ def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | Non
             if objection.is_dispute
             else Text("Your objection has been withdrawn.")
         )
-    anonymous.require_not_used_link(ctx)
-    anonymous.require_no_anonymous_objection(ctx, poll, participant)
     if objection is not None and objection.state == ObjectionStatus.OVERRULED:
         return Text(
             "{name} has overruled your objection, so it does not block the proposal.",

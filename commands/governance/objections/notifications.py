@@ -3,23 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 
 from bot.contracts.interactions import MessageContent
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
 from bot.framework.context import MessageContext
 from bot.framework.feature import passes_guard
-from bot.framework.inbox import InboxItem, Privacy
+from bot.framework.inbox import InboxItem
 from commands.common.context import Context
 from commands.governance.objections import permissions
-from commands.governance.objections.selectors.objections import find_author_participant_number
 from commands.governance.objections.views import cards, discussion, public_comments
 from commands.polls.domain.consensus import CONSENSUS_METHODS
 from commands.polls.selectors import versions
 from storage import audit
 from storage.account import change_notices
 from storage.audit_kinds import PollAudit
-from storage.members import memberships, people
+from storage.members import people
 from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.session import UnitOfWork
@@ -59,20 +57,12 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     for objection in objections.list_by_author(tx, person_id, ObjectionStatus.ANSWERED, ctx.inbox_limit):
         item = cards.render_resolve_or_maintain_prompt(objection, versions.list_changes_since_objection(tx, objection))
         yield public_comments.adapt_response_notice(item, objection) if objection.is_public_comment else item
-    for objection in objections.list_anonymous_answered(tx, person_id, ctx.inbox_limit):
-        if _is_author(ctx, objection):
-            item = (
-                cards.render_resolve_or_maintain_prompt(objection, versions.list_changes_since_objection(tx, objection))
-                if objection.state == ObjectionStatus.ANSWERED
-                else cards.render_overruled_notice(objection)
-            )
-            yield replace(item, policy=replace(item.policy, privacy=Privacy.CONFIDENTIAL))
     yield from map(
         cards.render_overruled_notice,
         objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED, ctx.inbox_limit),
     )
-    for objection in objections.list_resolved_own_or_anonymous(tx, person_id, MAX_OBJECTIONS_READ):
-        if _is_author(ctx, objection) and (amendment := versions.find_change_since_resolution(tx, objection)):
+    for objection in objections.list_resolved_own(tx, person_id, MAX_OBJECTIONS_READ):
+        if amendment := versions.find_change_since_resolution(tx, objection):
             yield cards.render_changed_text_notice(objection, amendment)
     for objection in objections.list_resolved_by(tx, person_id, ResponseDisposition.CHANGES, ctx.inbox_limit):
         if not _is_edited_since(tx, objection):
@@ -86,14 +76,10 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 def list_edited_proposal_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     """Ask the caller whether an edit resolves their objection to a consensus poll, which it blocks until they say."""
     for objection in objections.list_open_on_edited_polls(ctx.tx, ctx.person_id, MAX_OBJECTIONS_READ):
-        is_own = objection.poll.method in CONSENSUS_METHODS and _is_author(ctx, objection)
-        if is_own and (amendment := versions.find_change_since_last_word(ctx.tx, objection)):
+        if objection.poll.method in CONSENSUS_METHODS and (
+            amendment := versions.find_change_since_last_word(ctx.tx, objection)
+        ):
             yield cards.render_edit_prompt(objection, amendment)
-
-
-def _is_author(ctx: Context, objection: Objection) -> bool:
-    membership = memberships.find_latest_for_person(ctx.tx, objection.group_id, ctx.person_id)
-    return membership is not None and find_author_participant_number(ctx, objection) == membership.participant_number
 
 
 def _is_edited_since(tx: UnitOfWork, objection: Objection) -> bool:

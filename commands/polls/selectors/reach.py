@@ -17,7 +17,6 @@ from commands.polls.domain.details import is_informal
 from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.views.charts import list_charted_groups
 from storage.account.reach import MemberReach, get_member_reach
-from storage.objections.objections import has_anonymous_objection
 from storage.polls import participation, polls
 from storage.polls.participation import RollContact
 from storage.polls.polls import Poll
@@ -121,9 +120,9 @@ def get_live_turnout(ctx: Context, poll: Poll, rows: Sequence[ResultRow]) -> Liv
 def list_last_call_groups(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
     """List the stakeholder groups that a last call is for, or none if naming them could expose somebody.
 
-    That is so in a secret ballot, after an anonymous objection, and where the card hides a group's turnout.
+    That is so in a secret ballot, and where the card hides a group's turnout.
     """
-    if poll.last_call is None or poll.rules.is_secret or has_anonymous_objection(tx, poll.id):
+    if poll.last_call is None or poll.rules.is_secret:
         return ()
     names = poll.last_call.stakeholder_names
     return names if set(names).issubset(list_charted_groups(poll)) else ()

@@ -55,7 +55,7 @@ def get_call_to_vote(
     in a list that has this one. Their changes and objections are read together.
     """
     entered_by = voter.entered_by_number if voter and voter.has_voted and not ignores_vote else None
-    if ignores_vote or (poll.rules.is_secret and not entered_by):
+    if ignores_vote or poll.rules.is_secret:
         voter = None
     has_news = voter is None or voter.changed_seq or poll.last_call or poll.corrected_at or poll.posting.reminded_at
     batch = batch or (poll,)

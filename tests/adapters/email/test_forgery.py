@@ -228,41 +228,17 @@ async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
 
 
 @pytest.mark.small
-@pytest.mark.parametrize("has_objected", [False, True])
-async def test_used_link_cannot_object_and_offers_a_new_one(site: Site, *, has_objected: bool) -> None:
+async def test_used_link_can_object_to_its_own_poll(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await ana.send('/consensus "Meet monthly?" closes:"in 7 days"')
     link = get_email_link((await send_invitations(site, ana))[1][KAJA])
     kaja, phone = site.make_client(), site.make_client()
     await kaja.click("Accept invitation", await kaja.get(link))
-    if has_objected:
-        form = await kaja.get(f"{link}?choice=object")
-        await kaja.click("Post objection", form, **{"f-text": "Too often.", "f-attribution": "member"})
     site.mail_server.take_emails()
-    log = (await ana.send("/audit show")).text
 
-    text = "Too dear."
-    action, ballot = (await phone.get(link)).get_submission("Agree", **{"f-reason": text})
-    vote = await phone.post(
-        action, {name: value.replace("agree", "object") for name, value in ballot.items()}, expect="refusal"
-    )
-    form = await phone.get(f"{link}?choice=object")
-    offer = await phone.click("Post objection", form, expect="refusal", **{"f-text": text, "f-attribution": "member"})
-    for page in (vote, offer):
-        assert "You need a new link to object" in page.visible_text
-        assert f'name="text" value="{text}"' in page.text
-    assert (await ana.send("/audit show")).text == log
+    await phone.click("Post objection", await phone.get(f"{link}?choice=object"), **{"f-text": "Too dear."})
 
-    offer = await phone.click("Email me a link", offer, expect="refusal", mail="kaja")
-    offer = await phone.click("Email me a link", offer, mail="kaja@mistyped.example")
-    await phone.click("Email me a link", offer, mail=KAJA)
-    (email,) = site.mail_server.take_emails()
-    assert "." not in get_email_link(email).rpartition("/")[2], "a signed token would contain her text"
-    form = await phone.get(get_email_link(email))
-    assert f"{text}</textarea>" in form.text
-    assert re.search(r'value="member"[^>]* (checked|selected)', form.text), "she stays anonymous"
-    await phone.click("Post objection", form, **{"f-text": text, "f-attribution": "member"})
-    assert text in (await ana.send("/inbox")).text
+    assert "Too dear." in (await ana.send("/inbox")).text
     assert [email["Subject"] for email in site.mail_server.take_emails()] == [
         "Your objection was recorded: Meet monthly?"
     ]

@@ -189,23 +189,6 @@ async def test_link_leads_past_an_objection_until_the_member_has_voted(site: Sit
     assert "Go to vote" not in (await client.get("/~1/P-1")).text
 
 
-async def test_names_hidden_by_an_anonymous_objection_leave_both_counts(site: Site) -> None:
-    ana, ben, cleo, *_ = await create_group(
-        site.world, members=dict.fromkeys(("ana", "ben", "cleo", "dan", "eve", "finn"), "government")
-    )
-    await ana.send('/poll "Adopt the licence?" "in 10 days"')
-    await ben.send("/vote P-1 yes")
-    await ana.send('/poll edit P-1 text:"Reviews take 90 days." confirmed:yes')
-    await cleo.send('/object P-1 "Too long." attribution:member')
-    await site.world.advance(days=2)
-
-    text = (await (await sign_in_as(site, "ana")).get("/~1/P-1")).visible_text
-
-    assert "5 were notified and have not voted" in text
-    assert "1 needs to confirm their vote" in text
-    assert "cleo" not in text
-
-
 async def test_lists_say_that_a_record_is_disputed(site: Site) -> None:
     ana, ben, cleo, _ = await create_group(site.world)
     await ana.send('/agreed "Rent the hall" present:all')

@@ -272,13 +272,11 @@ async def test_voter_adds_an_option_and_is_held_to_the_limit(site: Site, amina: 
     assert list_selected(refused.text) == ["#1", "#2", "#4"]
 
 
-async def test_page_names_no_non_voters_after_an_anonymous_objection(site: Site, amina: WebClient) -> None:
+async def test_page_names_non_voters(site: Site, amina: WebClient) -> None:
     ana = site.world.get_actor("ana")
     await ana.send('/charter propose consent overrides:"visibility=open" confirmed:yes')
     await ana.send('/poll open "Adopt the draft?"')
     assert re.search(r"Remind them\W*Government\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
-    await site.world.get_actor("ben").send('/object P-1 "Too costly" attribution:member')
-    assert not re.search(r"Remind them\W*Government\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
 
 
 @pytest.mark.parametrize("is_live", [True, False])

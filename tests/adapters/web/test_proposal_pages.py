@@ -123,17 +123,6 @@ async def test_objector_in_a_chat_reads_the_changes_before_resolving(ana: Actor,
     await ben.click("Mark as resolved")
 
 
-async def test_anonymous_objector_cannot_resolve_and_vote_at_once(site: Site, ana: Actor, ben: Actor) -> None:
-    await ben.send(f"{OBJECTION} attribution:member")
-    await ana.send(RESPONSE)
-    assert "same step" in (await ben.send("/objection resolve O-3 vote:agree", expect="refusal")).text
-    assert "Does this resolve" not in (await (await sign_in_as(site, "ana")).get(PATH)).visible_text
-    client = await sign_in_as(site, "ben")
-    page = await client.get(PATH)
-    assert 'id="vote"' in page.text
-    await client.click("Mark as resolved", page)
-
-
 async def test_long_proposal_links_to_its_ballot(site: Site, ana: Actor, ben: Actor) -> None:
     client = await sign_in_as(site, "ben")
     assert 'href="#vote"' not in (await client.get(PATH)).text

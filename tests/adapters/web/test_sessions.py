@@ -417,39 +417,6 @@ async def test_no_command_reveals_another_members_secret_vote(site: Site) -> Non
     assert outputs[0] == outputs[1]
 
 
-async def test_a_reassigned_invitation_does_not_reveal_an_anonymous_objection(site: Site) -> None:
-    ana = await create_web_group(site, is_public=False)
-    await ana.send('/poll open "Publish?" method:consent closes:"in 7 days"')
-    kaja = await sign_in(site, get_email_link((await send_invitations(site, ana))[1][KAJA]))
-    posted = await submit_command(
-        kaja, "objection raise", poll="P-1", text="It leaves out the islands", attribution="member"
-    )
-    assert "Objection posted anonymously" in posted.visible_text
-    await ana.send(f'/member reinvite "Kaja" address:"{THIEF}"')
-    spy = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
-    assert (
-        "Only its author, An anonymous member"
-        in (
-            await submit_command(spy, "objection withdraw", objection="O-1", confirmed="yes", expect="refusal")
-        ).visible_text
-    )
-
-
-async def test_a_delegated_session_cannot_object_anonymously(site: Site) -> None:
-    ana = (await make_group(site)).ana
-    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await ana.send('/poll open "Publish?" method:consent')
-    refused = await submit_command(
-        kofi,
-        "objection raise",
-        poll="P-2",
-        text="It leaves out the islands",
-        attribution="member",
-        expect="refusal",
-    )
-    assert "You cannot object anonymously in this poll." in refused.visible_text
-
-
 # Forwarded links
 
 

@@ -157,7 +157,7 @@ async def test_amendment_singles_out_voters_only_in_private_and_never_in_a_secre
     assert "No votes were cast" not in (await ana.send("/poll show P-1")).text
 
 
-@pytest.mark.parametrize("reason_to_hide", ["", "secret", "anonymous"])
+@pytest.mark.parametrize("reason_to_hide", ["", "secret"])
 async def test_last_call_goes_to_the_silent_group_unless_that_could_expose_somebody(
     pooled_database_url: str, reason_to_hide: str
 ) -> None:
@@ -166,8 +166,6 @@ async def test_last_call_goes_to_the_silent_group_unless_that_could_expose_someb
         await create_group(tea.world, members=roll, stakeholders="state | youth", charter="balanced")
         await tea.send("s0", f'/poll "{QUESTION}" votes:{"never" if reason_to_hide == "secret" else "after"}')
         await tea.send("s1", "/vote P-1 yes")
-        if reason_to_hide == "anonymous":
-            await tea.send("y0", '/object P-1 "Too soon." attribution:member')
         await tea.world.advance(days=9)
         notified = {name for name in roll if tea.list_messages(name, "Last call, vote")}
         assert notified == {name for name, group in roll.items() if reason_to_hide or group == "youth"}

@@ -65,7 +65,7 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
         if entry.person_id not in inboxes:
             continue
         item = inboxes[entry.person_id].get(entry.entity_key)
-        if item is None or item.policy.is_confidential:
+        if item is None:
             continue
         keys.add(entry.entity_key)
         named = accounts.setdefault(_make_row(tx, entry, item), set())

@@ -1,7 +1,7 @@
 """Invitations by email.
 
 An invited person has an account and a membership from the start, and signs in through the link in the
-email. Opening the link changes nothing: their first command accepts the invitation, unless it is anonymous or
+email. Opening the link changes nothing: their first command accepts the invitation, unless it is
 a secret vote. `commands.common.delivery.invitees` decides what is emailed until then.
 """
 

@@ -1,23 +1,20 @@
-"""Finding and suggesting objections and their authors."""
+"""Finding and suggesting objections and their amendments."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.addresses import AccountRef
 from bot.contracts.interactions import Suggestion
 from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
-from bot.ids import ParticipantNumber
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.views import cards
 from commands.polls.services import guests
 from storage.db.normalize import filter_matches
-from storage.members import memberships, people
 from storage.objections import comments, objections
 from storage.objections.objections import Objection
 from storage.polls import polls
@@ -102,18 +99,3 @@ def suggest_objections(ctx: Context, raw: str, accepts: SuggestionFilter) -> Seq
     ]
 
 
-def find_author_participant_number(ctx: Context, objection: Objection) -> ParticipantNumber | None:
-    """Return the participant number of an objection's real author, even if it is anonymous.
-
-    Returns:
-        None if the vault cannot be read, or if the author's invitation was reassigned to someone else.
-    """
-    if not objection.is_anonymous:
-        return objection.author_number
-    stored = ctx.web_links.read_secret(ctx.tx, objection.key) if ctx.web_links else ""
-    participant, _, account = stored.partition(" ")
-    if account:
-        membership = memberships.find_latest_by_number(ctx.tx, objection.group_id, ParticipantNumber(int(participant)))
-        if membership is None or membership.person_id != people.find_person_id(ctx.tx, AccountRef.parse(account)):
-            return None
-    return ParticipantNumber(int(participant)) if participant else None

@@ -211,8 +211,8 @@ def render_proposal_menu(proposals: Sequence[Poll]) -> Reply:
 def _make_inbox_item(
     objection: Objection, lead: LazyText, news: LazyText, *buttons: Button, quote: str | None = None
 ) -> InboxItem:
-    """Build an item that the objection's author sends at once. Only a member's named objection is public."""
-    is_public = not (objection.is_anonymous or objection.is_comment or objection.mailing_list_post)
+    """Build an item that the objection's author sends at once. Only a member's objection is public."""
+    is_public = not (objection.is_comment or objection.mailing_list_post)
     return InboxItem(
         verbatim_text(objection.poll.question),
         buttons,
@@ -230,7 +230,7 @@ def _make_inbox_item(
         ),
         due_at=objection.poll.closes_at if objection.raised_at < objection.poll.closes_at else None,
         policy=policies.OBJECTION if is_public else policies.PRIVATE_OBJECTION,
-        sender_number=None if objection.is_anonymous else objection.author_number,
+        sender_number=objection.author_number,
     )
 
 
@@ -362,9 +362,7 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
         note=Quote(difference) if difference else None,
         row_button=None,
         sender_number=latest.actor_number,
-        policy=replace(
-            policies.URGENT_NOTICE, privacy=Privacy.CONFIDENTIAL if objection.is_anonymous else Privacy.PUBLIC
-        ),
+        policy=replace(policies.URGENT_NOTICE, privacy=Privacy.PUBLIC),
         version=f"edit {latest.seq}",
     )
 
@@ -378,7 +376,7 @@ def render_edit_prompt(objection: Objection, amendment: Amendment) -> InboxItem:
         buttons=(resolve, *notice.buttons[1:]),
         lead=_format_response_deadline(objection.poll),
         news=Text("The text has been changed. Does this resolve your concern?"),
-        policy=replace(policies.OBJECTION, privacy=notice.policy.privacy),
+        policy=replace(policies.OBJECTION, privacy=Privacy.PUBLIC),
     )
 
 

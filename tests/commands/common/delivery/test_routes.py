@@ -1,4 +1,4 @@
-"""Tests that everybody has a route, and that mentions reveal neither a vote nor an anonymous objector."""
+"""Tests that everybody has a route, and that mentions reveal no vote."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from sqlmodel import col, select
 from adapters.console.users import make_console_account
 from bot.contracts.interactions import Reply
 from bot.delivery_failures import DeliveryFailure
-from bot.domain.delivery_log import DeliveryReason, DeliveryState
+from bot.domain.delivery_log import DeliveryState
 from bot.domain.notifications import MemberState
 from bot.errors import GatewayError
 from bot.framework.inbox import Rank
@@ -149,29 +149,6 @@ async def test_refused_message_moves_to_email_and_then_to_a_mention(tea: ChatAnd
     assert "dev" in await read_notified(tea)
 
 
-@pytest.mark.parametrize("objector", ["ben", "dev", "eli"])
-async def test_response_does_not_identify_an_anonymous_objector(tea: ChatAndEmailWorld, objector: str) -> None:
-    """Ben gets mentions, Dev refuses the message, and Eli receives it."""
-    await tea.send("ana", f"{POLL} method:consent")
-    raised = await tea.send(objector, '/objection raise P-1 "Too costly" attribution:member')
-    assert raised.text.count("Notify me privately") == int(objector == "ben")
-    states = await read_states(tea)
-    tea.chat.queue_failures(REFUSAL, channel="@dev")
-    response = await tea.send("ana", '/objection respond O-1 "There is a budget." unchanged')
-    await tea.world.advance(hours=1)
-    assert "notified" not in response.text
-    assert "reached" not in response.text
-    assert list_posts(tea) == []
-    assert await read_states(tea) == states
-    assert await read_notified(tea) == {"ana"}
-    assert len(tea.list_messages(objector, "There is a budget.")) == int(objector == "eli")
-    assert "There is a budget." in (await tea.send(objector, "/inbox")).text
-    for number in range(3):  # The response has not used up any of Ana's immediate messages.
-        await tea.send("ana", f'/action add "Task {number}" who:@{objector}')
-        await tea.world.advance(minutes=5)
-    assert DeliveryReason.SENDER_LIMIT not in {entry.reason for entry in await tea.read_log(objector)}
-
-
 async def test_cancellation_does_not_mention_only_those_who_have_voted(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", POLL)
     await tea.send("ben", "/vote P-1 yes")
@@ -296,20 +273,6 @@ async def test_only_private_routes_show_lateness_and_notes(tea: ChatAndEmailWorl
     assert "In hospital" in (await tea.send("cleo", "/inbox")).text
 
 
-@pytest.mark.parametrize("proposer", ["ana", "ben", "fay"])
-async def test_no_route_names_an_anonymous_objector(tea: ChatAndEmailWorld, proposer: str) -> None:
-    await tea.publish_page("ana", "tea")
-    await tea.invite("ana", "fay")
-    await tea.send(proposer, f"{POLL} method:consent")
-    tea.received.clear()
-    await tea.send("dev", '/objection raise P-1 "Too costly" attribution:member')
-    await tea.world.advance(hours=1)
-    messages = list_posts(tea) if proposer == "ben" else tea.list_messages(proposer)
-    assert messages
-    assert "dev" not in repr(messages) + (await tea.send(proposer, "/inbox")).text
-    assert "Too costly" not in repr(list_posts(tea))
-
-
 async def test_meeting_mentions_the_group_only_when_it_moves(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll draft "Adopt?"')
     await tea.send("ana", '/meet "4 december 15:00"')
@@ -428,16 +391,6 @@ async def test_result_waits_for_the_end_of_an_absence(tea: ChatAndEmailWorld) ->
     await tea.send("eli", '/away until:"21 december"')
     await tea.world.advance(days=22)
     assert tea.list_times("eli", "Publish?") == ["Tue 22 09:00"]
-
-
-async def test_result_does_not_join_a_confidential_message(tea: ChatAndEmailWorld) -> None:
-    await decide_poll(tea)
-    await tea.send("ana", f"{POLL} method:consent")
-    await tea.send("eli", '/objection raise P-2 "Too costly" attribution:member')
-    await tea.send("ana", '/objection respond O-1 "There is a budget." unchanged')
-    await tea.world.advance(hours=1)
-    (message,) = tea.list_messages("eli", "There is a budget.")
-    assert "Publish?" not in message.text
 
 
 async def test_result_causes_no_email_to_an_invitee_who_was_not_asked(tea: ChatAndEmailWorld) -> None:

@@ -40,7 +40,6 @@ SENT = Notification(
         (SENT, True),
         (replace(SENT, message_subject="first"), False),
         (replace(SENT, sender_id=PersonId(3)), False),
-        (replace(SENT, is_confidential=True), False),
         (replace(SENT, send_at=MONDAY - DAY), False),
         (replace(SENT, state=DeliveryState.HELD), False),
         (replace(SENT, state=DeliveryState.HELD, send_at=MONDAY + MINUTE), True),

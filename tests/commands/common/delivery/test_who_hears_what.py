@@ -229,17 +229,6 @@ async def test_a_quick_poll_is_emailed_at_once_and_chases_nobody(tea: ChatAndEma
     assert [tea.list_times(name, "Lunch?") for name in ("ben", "eve")] == [[], ["Tue 1 10:02"]]
 
 
-@pytest.mark.parametrize("binding", ["yes", "no"])
-async def test_remind_voters_is_daily_after_an_anonymous_objection(tea: ChatAndEmailWorld, binding: str) -> None:
-    await invite_eve(tea)
-    await tea.send("ana", f'/poll open "Adopt?" method:consent binding:{binding} closes:"18 december"')
-    await tea.send("dan", '/object P-1 "Too dear" attribution:member')
-    await advance_to(tea, 2, 12)
-    assert "by Thu 3 Dec, 09:00." in (await tea.send("ana", "/poll remind P-1")).text
-    await advance_to(tea, 4)
-    assert {tea.list_times(name, "Adopt?")[-1] for name in ("ben", "eve")} == {"Thu 3 09:00"}
-
-
 async def test_remind_voters_counts_towards_the_senders_limit(tea: ChatAndEmailWorld) -> None:
     for number in range(1, 5):
         await tea.send("ana", f'/poll "Lunch {number}?" "Soup | Salad"')
