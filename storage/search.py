@@ -19,7 +19,7 @@ from storage.db.base import format_short_id, get_relationship
 from storage.db.session import Session
 from storage.decisions.decisions import Decision
 from storage.groups.tables import Membership, Participant
-from storage.objections.objections import IS_REMOVED_CONDITION, Objection, ObjectionKind, ObjectionStatus
+from storage.objections.objections import IS_REMOVED_CONDITION, Objection, ObjectionKind
 from storage.polls.ballots import HAS_REASON_CONDITION, Ballot, is_counted_condition
 from storage.polls.polls import POLL_BEGAN_AT, Poll
 from storage.polls.states import PollStatus, VoteVisibility
@@ -140,7 +140,7 @@ def _list_discussions(session: Session, polls: sa.ColumnElement[bool]) -> Iterat
     for row in session.exec(query):
         kind = PassageKind.OBJECTION if row.kind is ObjectionKind.OBJECTION else PassageKind.COMMENT
         yield row.poll_number, Passage(row.text, kind, row.number)
-        if row.response and row.state is not ObjectionStatus.RESPONSE_WITHHELD:
+        if row.response:
             yield row.poll_number, Passage(row.response, PassageKind.RESPONSE, row.number)
 
 

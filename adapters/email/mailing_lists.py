@@ -34,7 +34,7 @@ class MailingListPostBuilder(Generic[T]):
     async def build_email(
         self, services: PlatformServices[T], channel: ChannelRef, content: MessageContent, until: datetime
     ) -> tuple[EmailMessage, TrackedEmail]:
-        """Build a list post without its sender headers, and the record needed to match replies to it."""
+        """Build a list post without its sender headers, and the record needed to continue its thread."""
         now = services.clock.now()
 
         def load(tx: T) -> tuple[GroupProfile | None, TrackedEmail | None]:
@@ -50,8 +50,6 @@ class MailingListPostBuilder(Generic[T]):
             for button in list_numbered_buttons(content.blocks)
             if "poll" in (arguments := dict(button.values))
         }
-        parent_polls = parent.poll_keys if parent else ()
-        polls = tuple(poll_keys) if len(poll_keys) == 1 else parent_polls
         message = EmailMessage(BODY_POLICY)
         message["Subject"] = subject[:200]
         message["To"] = channel.channel
@@ -63,7 +61,7 @@ class MailingListPostBuilder(Generic[T]):
             self._render_body(content, group, now, is_call_to_vote=parent is None and len(poll_keys) == 1)
         )
         list_account = AccountRef(WEB_PLATFORM, "", channel.channel)
-        return message, TrackedEmail(content.nonce, list_account, polls, "", now, until, subject)
+        return message, TrackedEmail(content.nonce, list_account, (), "", now, until, subject)
 
     def _render_body(
         self, content: MessageContent, group: GroupProfile | None, now: datetime, *, is_call_to_vote: bool

@@ -90,8 +90,7 @@ def get_entry_label(ctx: Context, entry: audit.AuditEntry) -> Text:
 
 def _get_objection_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[str, Text]:
     objection = objections.find_by_number(tx, entry.group_id, parse_short_id_number(entry.subject, "o"))
-    escalation = audit.find_latest_of_kind(tx, entry.group_id, entry.subject, ObjectionAudit.ESCALATED)
-    if (objection and objection.is_comment) or (escalation and entry.seq < escalation.seq):
+    if objection and objection.is_comment:
         return _COMMENT_LABELS
     return RECORD_LABELS if objection and objection.is_about_record else {}
 

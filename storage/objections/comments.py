@@ -156,46 +156,19 @@ def _count_by_poll(session: Session, poll_ids: Collection[int], *conditions: sa.
 
 
 def count_accepted(session: Session, poll_id: int) -> int:
-    """Count the comments whose published response changes the text."""
+    """Count the comments whose response changes the text."""
     return count_accepted_by_poll(session, [poll_id])[poll_id]
 
 
 def count_accepted_by_poll(session: Session, poll_ids: Collection[int]) -> dict[int, int]:
     """Count the accepted comments on each poll."""
-    changes = (
-        col(Objection.resolution) == ResponseDisposition.CHANGES,
-        col(Objection.state) != ObjectionStatus.RESPONSE_WITHHELD,
-    )
-    return _count_by_poll(session, poll_ids, *_ARE_COMMENTS, ~_IS_CANCELLED, *changes)
+    changes = col(Objection.resolution) == ResponseDisposition.CHANGES
+    return _count_by_poll(session, poll_ids, *_ARE_COMMENTS, ~_IS_CANCELLED, changes)
 
 
 def list_unanswered(session: Session, poll_id: int, limit: int) -> list[Objection]:
-    """List the unanswered comments, confirmed ones first and then oldest first."""
+    """List the unanswered comments, oldest first."""
     query = OBJECTION_QUERY.where(col(Objection.poll_id) == poll_id, _IS_COMMENT, AWAITS_RESPONSE_CONDITION)
-    statement = query.order_by(col(Objection.is_unconfirmed), col(Objection.number)).limit(limit)
-    return list(session.exec(statement))
-
-
-def count_unanswered(session: Session, poll_id: int, *, unconfirmed: bool = False) -> int:
-    """Count the confirmed comments that await a response, or the unconfirmed ones.
-
-    Anyone can forge an unconfirmed comment, so only confirmed ones hold up the next stage.
-    """
-    return count_unanswered_by_poll(session, [poll_id], unconfirmed=unconfirmed)[poll_id]
-
-
-def count_unanswered_by_poll(
-    session: Session, poll_ids: Collection[int], *, unconfirmed: bool = False
-) -> dict[int, int]:
-    """Count the comments on each poll that await a response, as `count_unanswered` does."""
-    kind = col(Objection.is_unconfirmed) == unconfirmed
-    return _count_by_poll(session, poll_ids, _IS_COMMENT, AWAITS_RESPONSE_CONDITION, kind)
-
-
-def list_accepted(session: Session, poll_id: int, limit: int) -> list[Objection]:
-    """List the comments on a poll whose response changes the text."""
-    changes = col(Objection.resolution) == ResponseDisposition.CHANGES
-    query = OBJECTION_QUERY.where(col(Objection.poll_id) == poll_id, *_ARE_COMMENTS, changes)
     statement = query.order_by(col(Objection.number)).limit(limit)
     return list(session.exec(statement))
 
@@ -303,18 +276,9 @@ def list_polls_with_unanswered_comments(session: Session, group_id: int) -> list
 
 def list_answered_author_ids(session: Session, poll_id: int, response_seq: int) -> list[PersonId]:
     """List the person ids of the authors whose comments received the response in the audit entry `response_seq`."""
-    return _list_authors(session, poll_id, col(Objection.response_seq) == response_seq)
-
-
-def list_author_ids_with_withheld_response(session: Session, poll_id: int) -> list[PersonId]:
-    """List the person ids of the authors whose responses are being withheld."""
-    return _list_authors(session, poll_id, col(Objection.state) == ObjectionStatus.RESPONSE_WITHHELD)
-
-
-def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[PersonId]:
     is_author = (col(Membership.group_id) == Objection.group_id) & (col(Membership.number) == Objection.author_number)
     query = select(col(Membership.person_id)).distinct().join(Objection, is_author)
-    return list(session.exec(query.where(_IS_COMMENT, col(Objection.poll_id) == poll_id, condition)))
+    return list(session.exec(query.where(col(Objection.poll_id) == poll_id, Objection.response_seq == response_seq)))
 
 
 # Changes
@@ -331,7 +295,6 @@ def _match_identical(comment: Objection) -> sa.ColumnElement[bool]:
 def respond_to_identical_comments(
     session: Session,
     comment: Objection,
-    state: ObjectionStatus,
     resolution: ResponseDisposition,
     responded_by: ParticipantNumber,
     response_seq: int,
@@ -340,17 +303,11 @@ def respond_to_identical_comments(
     return update_objections(
         session,
         _match_identical(comment),
-        state=state,
+        state=ObjectionStatus.ANSWERED,
         resolution=resolution,
         responder_number=responded_by,
         response_seq=response_seq,
     )
-
-
-def publish_withheld_responses(session: Session, poll_id: int) -> None:
-    """Publish the responses that were being withheld."""
-    held = col(Objection.poll_id) == poll_id, col(Objection.state) == ObjectionStatus.RESPONSE_WITHHELD
-    session.exec(sa.update(Objection).where(*held).values(state=ObjectionStatus.ANSWERED))
 
 
 def list_identical_comment_statuses(session: Session, comment: Objection) -> list[tuple[int, ObjectionStatus]]:

@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from email import message_from_bytes
-from email.header import decode_header, make_header
 from email.message import Message
 from email.utils import getaddresses
 from hashlib import sha256
@@ -26,7 +25,6 @@ _MAX_MIME_PARTS = 20
 _MAX_MIME_DEPTH = 5
 _MAX_HEADER_VALUES = 20
 """The number of addresses or Message-IDs of one kind to keep."""
-_MAX_NAME_LENGTH = 80
 _MESSAGE_ID: Final = re.compile(r"<([!-;=?A-~]{1,200})@([!-;=?A-~]{1,255})>")
 _CONTAINER_HEADER: Final = re.compile(rb"(?im)^content-type:\s*(?:multipart|message)/")
 _CHARSET_ALIASES: Final = {
@@ -47,33 +45,6 @@ _AUTO_REPLY_HEADERS: Final = (
     "X-AutoReply-From",
 )
 """Headers that some clients send instead of `Auto-Submitted`."""
-_AUTO_REPLY_PHRASES: Final = (
-    r"auto(?:matic|mated)?[ -]?(?:reply|response)|out of (?:the )?office(?: auto ?reply| reply)?|abwesenheitsnotiz"
-    r"|automatische antwort|automatisch antwoord|réponse automatique|respuesta automática|resposta automática"
-    r"|risposta automatica|fuera de la oficina|автоответ|автоматический ответ|رد تلقائي|自动回复|自動返信"
-)
-_OUT_OF_OFFICE_SUBJECT: Final = re.compile(
-    rf"(?i)^(?:\[[^\]]*\]\s*)?(?:auto|{_AUTO_REPLY_PHRASES})\s*(?:[:：]|re:|$)|[(\[](?:{_AUTO_REPLY_PHRASES})[)\]]"
-)
-"""Matches an auto-reply phrase before the original subject, or in brackets."""
-_OUT_OF_OFFICE_TEXT: Final = re.compile(
-    r"(?i)(?:I am|I[’']m|I will be) (?:currently |now )?(?:out of (?:the )?office|away|travell?ing"
-    r"|on (?:\w+ )?(?:holiday|vacation|leave))|this is an automat|limited access to (?:my )?e-?mail|office is closed"
-    r"|no longer works? (?:for|at)|je (?:suis|serai) (?:actuellement )?(?:absent|en congé)|nicht im büro|im urlaub"
-    r"|est(?:oy|aré) (?:fuera de la oficina|de vacaciones|ausente)|est(?:ou|arei) (?:de férias|ausente)"
-    r"|я (?:нахожусь )?в отпуске|أنا في إجازة|我正在休假"
-)
-_OUT_OF_OFFICE_DETAILS: Final = re.compile(
-    r"(?i)\b(?:until|till|back|return\w*|urgent\w*|automat\w+|access|please (?:write|contact)|jusqu\w*|au|retour|bis"
-    r"|hasta|até|до|حتى)\b|回复|返回|至"
-)
-"""Matches the return date or alternative contact that an out-of-office reply also gives."""
-_SUBSTANTIVE_REPLY: Final = re.compile(
-    r"(?i)\b(?:but(?! (?:I )?will)|however|object|agree|I support|mais|aber|pero|mas|но|لكن)\b|但"
-)
-"""Matches words which suggest that the author is away but is replying anyway."""
-_OUT_OF_OFFICE_SEARCH_LENGTH: Final = 250
-"""The number of characters at the start of the text in which an absence must be mentioned."""
 
 
 @frozen
@@ -88,20 +59,13 @@ class InboundEmail:
     """The Message-ID of the direct parent. A "yes" further down a thread may be meant for someone else."""
     sender_address: str
     """The address in `From`. Empty unless there is exactly one valid address."""
-    sender_name: str
     is_automatic_or_relayed: bool
     """Whether it is automatic, bulk, resent or from a list. It is then never a vote or replied to (RFC 3834)."""
-    is_automatic: bool
-    """Whether it is an automatic reply or report. This excludes posts that a list relays for people."""
-    is_out_of_office: bool
-    """Whether the subject or text reads like an out-of-office reply, whatever the other headers say."""
     is_from_mailing_list: bool
     is_delivery_report: bool
     """Whether it is a delivery status notification (RFC 3464), which cites the original in its body."""
     recipient_addresses: tuple[str, ...]
     """The addresses in `List-Post`, `To` and `Cc`, which may include a mailing list."""
-    possible_authors: tuple[tuple[str, str], ...]
-    """Names and addresses of the possible authors, most likely first. Lists may put their own address in `From`."""
     has_failed_sender_check: bool
     """Whether DMARC failed, or `From` does not have exactly one address. False does not prove authenticity."""
     failure_status: str | None
@@ -141,7 +105,7 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
     message = message_from_bytes(raw[:MAX_EMAIL_BYTES])
     parts = [*islice(_iter_leaf_parts(message), _MAX_MIME_PARTS)]
     senders = getaddresses(_list_headers(message, "From"))
-    name, sender = senders[0] if len(senders) == 1 else ("", "")
+    sender = senders[0][1] if len(senders) == 1 else ""
     is_report = message.get_content_type() == "multipart/report"
     report_text = _get_report_text(message) if is_report else ""
     status = re.search(r"(?im)^status:\s*([45][0-9.]{0,8})", report_text)
@@ -155,25 +119,17 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
     id_match = _MESSAGE_ID.search(" ".join(_list_headers(message, "Message-ID")))
     text = extract_reply_text(_get_text(parts), own_address)
     is_automatic = is_report or _is_automatic(message)
-    authors = (
-        (name, _normalize_address(address))
-        for name, address in getaddresses(_list_author_headers(message))[:_MAX_HEADER_VALUES]
-    )
     return InboundEmail(
         message_id=id_match[0] if id_match else f"<{sha256(raw).hexdigest()[:24]}@unknown.invalid>",
         referenced_message_id_local_parts=list_own_message_id_local_parts(references, own_address)
         or list_own_message_id_local_parts(report_text, own_address),
         parent_message_id=parent[0] if (parent := _MESSAGE_ID.search(references)) else "",
         sender_address=_normalize_address(sender),
-        sender_name=_clean_name(name),
         is_automatic_or_relayed=is_automatic
         or any(name in message for name in ("List-Id", "Precedence", "Resent-From")),
-        is_automatic=is_automatic,
-        is_out_of_office=_is_out_of_office(_decode_header(" ".join(_list_headers(message, "Subject"))), text),
         is_from_mailing_list="List-Id" in message,
         is_delivery_report=is_report,
         recipient_addresses=tuple(islice(_iter_addresses(message, "List-Post", "To", "Cc"), _MAX_HEADER_VALUES)),
-        possible_authors=tuple((_clean_name(name), address) for name, address in authors if address),
         has_failed_sender_check=len(senders) != 1
         or any(map(_is_dmarc_failure, _list_headers(message, "Authentication-Results"))),
         failure_status=status[1] if status and re.search(r"(?im)^action:\s*failed", report_text) else None,
@@ -189,17 +145,6 @@ def _list_headers(message: Message, name: str) -> list[str]:
     return [str(value).encode(errors="surrogateescape").decode(errors="replace") for value in values]
 
 
-def _decode_header(text: str) -> str:
-    try:
-        return str(make_header(decode_header(text)))
-    except (LookupError, ValueError):
-        return text
-
-
-def _clean_name(name: str) -> str:
-    return "".join(filter(str.isprintable, " ".join(_decode_header(name).split())))[:_MAX_NAME_LENGTH]
-
-
 def _normalize_address(address: str) -> str:
     """Return the normalised address, or "" if it is invalid."""
     try:
@@ -211,10 +156,6 @@ def _normalize_address(address: str) -> str:
 
 def _is_dmarc_failure(result: str) -> bool:
     return re.search(r"(?i)\bdmarc\s*=\s*fail\b", result) is not None
-
-
-def _list_author_headers(message: Message) -> list[str]:
-    return [value for name in ("Author", "Reply-To", "From") for value in _list_headers(message, name)]
 
 
 def _iter_addresses(message: Message, *names: str) -> Iterator[str]:
@@ -236,13 +177,6 @@ def _is_automatic(message: Message) -> bool:
         or "auto_reply" in get_values("Precedence")
         or any(name in message for name in _AUTO_REPLY_HEADERS)
     )
-
-
-def _is_out_of_office(subject: str, text: str) -> bool:
-    mentions_absence = _OUT_OF_OFFICE_TEXT.search(
-        text, 0, _OUT_OF_OFFICE_SEARCH_LENGTH
-    ) and _OUT_OF_OFFICE_DETAILS.search(text)
-    return bool((mentions_absence and not _SUBSTANTIVE_REPLY.search(text)) or _OUT_OF_OFFICE_SUBJECT.search(subject))
 
 
 def _iter_leaf_parts(message: Message, depth: int = 0) -> Iterator[Message]:

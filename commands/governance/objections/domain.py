@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import NamedTuple
 
 from bot.blocks import Block
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from commands.governance.objections.commands import ObjectionKindChoice
-from storage.objections.objections import CommentOpinion, Objection, ObjectionKind, ObjectionStatus
+from storage.objections.objections import CommentOpinion, Objection, ObjectionStatus
 from storage.polls.polls import Poll
-
-MAILING_LIST_RESPONSE_MESSAGE_KIND = "mailing list response"
-"""The message kind of a response on a mailing list. Its subject is "group id/objection key"."""
 
 
 @frozen
@@ -59,12 +55,10 @@ class ObjectionMaintained:
 
 @frozen
 class CommentPosted:
-    """A comment that needs a response was added or reworded."""
+    """A public comment was added or reworded."""
 
     comment: Objection
     request: ResponseRequest
-    delays_outcome: bool
-    """Whether a person determines the outcome, and has to wait for the response."""
 
 
 @frozen
@@ -114,18 +108,6 @@ class DeletedComment:
     key: str
 
 
-class ItemChange(NamedTuple):
-    """The changed passages of a text, as old and new text, with the comments that caused them."""
-
-    passages: list[tuple[str, str]]
-    comments: Sequence[Objection]
-
-
 def is_comment_requested(poll: Poll, choice: ObjectionKindChoice | None) -> bool:
     """Return whether a submission is a comment. A call to the public has no vote to object in."""
     return poll.is_open_call or choice is ObjectionKindChoice.COMMENT
-
-
-def get_comment_kind(poll: Poll) -> ObjectionKind:
-    """Return the kind of a poll's comments that need a response."""
-    return ObjectionKind.PUBLIC_COMMENT if poll.is_open_call else ObjectionKind.COMMENT

@@ -1,29 +1,24 @@
-"""Inbox items and mailing list messages about objections."""
+"""Inbox items about objections."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.contracts.interactions import MessageContent
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
-from bot.framework.context import MessageContext
-from bot.framework.feature import passes_guard
 from bot.framework.inbox import InboxItem
 from commands.common.context import Context
-from commands.governance.objections import permissions
 from commands.governance.objections.views import cards, discussion, public_comments
 from commands.polls.domain.consensus import CONSENSUS_METHODS
 from commands.polls.selectors import versions
 from storage import audit
 from storage.account import change_notices
 from storage.audit_kinds import PollAudit
-from storage.members import people
 from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
 from storage.session import UnitOfWork
 
 MAX_OBJECTIONS_READ = 200
-"""The most objections that are read in order to find those that an edit concerns."""
+"""The limit on a person's own objections that are checked for a changed text."""
 
 
 def list_unanswered_comment_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -37,13 +32,8 @@ def list_unanswered_comment_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 
 
 def list_unanswered_objection_inbox_items(ctx: Context) -> Iterable[InboxItem]:
-    """Yield inbox items for the objections and guests' comments that the caller should respond to."""
-    for objection in objections.list_to_answer(ctx.tx, ctx.person_id, ctx.inbox_limit):
-        yield (
-            cards.render_emailed_comment_response_request(objection, can_escalate=_can_escalate(ctx, objection))
-            if objection.mailing_list_post
-            else cards.render_response_request(objection)
-        )
+    """Yield inbox items for the objections that the caller should respond to."""
+    return map(cards.render_response_request, objections.list_to_answer(ctx.tx, ctx.person_id, ctx.inbox_limit))
 
 
 def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
@@ -93,28 +83,3 @@ def list_discussion_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     period = NEW_ITEM_NOTIFICATION_WINDOW if ctx.is_planning_notifications else change_notices.INBOX_DISPLAY_PERIOD
     recent = comments.list_new_in_discussions(ctx.tx, ctx.person_id, ctx.now - period, ctx.inbox_limit)
     return map(discussion.make_inbox_item, recent)
-
-
-def _can_escalate(ctx: Context, comment: Objection) -> bool:
-    """Return whether the caller can escalate a comment, judged by their role in the comment's group."""
-    group_ctx = ctx.for_group(ctx.tx.load_caller_info(ctx.account, ctx.request.channel, comment.group_id))
-    membership = group_ctx.membership_or_none
-    return (
-        membership is not None
-        and membership.can_facilitate
-        and passes_guard(permissions.require_can_escalate_comment, group_ctx, comment)
-    )
-
-
-def render_mailing_list_response(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the response to an emailed comment as a reply in its thread, or None if there is none."""
-    group_id, _, key = context.subject.partition("/")
-    objection = objections.find_by_key(context.tx, int(group_id), key)
-    if objection is None or not objection.response:
-        return None
-    locale = people.get_group(context.tx, objection.group_id).locale
-    return MessageContent(
-        cards.render_comment_with_response(objection),
-        locale,
-        reply_to=objection.mailing_list_post,
-    )

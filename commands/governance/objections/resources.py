@@ -19,7 +19,6 @@ from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
     DeleteComment,
     EditComment,
-    EscalateCommentToObjection,
     HideComment,
     MaintainObjection,
     ObjectionKindChoice,
@@ -33,7 +32,7 @@ from commands.governance.objections.commands import (
     SupportObjection,
     WithdrawObjection,
 )
-from commands.governance.objections.selectors import available_buttons, comment_impact
+from commands.governance.objections.selectors import available_buttons
 from commands.governance.objections.views import public_comments
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.details import is_quick_poll
@@ -62,7 +61,6 @@ _REMOVED_CONTENT: Mapping[str, object] = {
     "author_name": None,
     "stakeholder_group": None,
     "is_guest": False,
-    "is_unconfirmed": False,
     "organisation": None,
     "opinion_label": None,
     "text": None,
@@ -98,7 +96,7 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
         buttons.append(button_for(Text("Raise an objection"), partial(RaiseObjection, poll=poll), poll.group_id))
     if _can_comment_on_page(ctx, poll):
         buttons.append(public_comments.make_comment_button(poll))
-        if not permissions.is_discussion_member(ctx, poll):
+        if poll.is_open_call:
             arguments = {"poll": poll.short_id, "kind": ObjectionKindChoice.COMMENT.value}
             form = Action(command=RaiseObjection.path, label=ctx.localize(Text("Add a comment")), arguments=arguments)
 
@@ -114,7 +112,6 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
         ],
         next_cursor=str(newest[PAGE_SIZE - 1].number) if len(newest) > PAGE_SIZE else None,
         hidden=hidden,
-        changes=_list_text_changes(ctx, groups, poll),
         actions=[make_action(button, ctx.localize) for button in buttons],
         form=form,
     )
@@ -139,27 +136,9 @@ def _convert_timeline_entry(
 
 def _can_comment_on_page(ctx: Context, poll: Poll) -> bool:
     """Return whether a poll's page takes the caller's comment. A visitor has to confirm theirs by email."""
-    can_identify = ctx.membership_or_none is not None or (ctx.web_links is not None and ctx.web_links.can_send_email)
-    return can_identify and passes_guard(permissions.require_open_for_comments, ctx, poll)
-
-
-def _list_text_changes(ctx: Context, groups: StakeholderGroupIndex, poll: Poll) -> list[schemas.TextChange] | None:
-    """List the changes since a poll's public comment period, or return None if it had none."""
-    changes = comment_impact.list_changes_since_comments(ctx, poll)
-    if changes is None:
-        return None
-    return [
-        schemas.TextChange(
-            passages=[
-                (ctx.localize_optional(old) or "", ctx.localize_optional(new) or "") for old, new in change.passages
-            ],
-            comments=[
-                _make_read_model(ctx, groups, comment, (), available_buttons.list_objection_buttons(ctx, comment))
-                for comment in change.comments
-            ],
-        )
-        for change in changes
-    ]
+    takes_visitors = poll.is_open_call and ctx.web_links is not None and ctx.web_links.can_send_email
+    can_comment = ctx.membership_or_none is not None or takes_visitors
+    return can_comment and passes_guard(permissions.require_open_for_comments, ctx, poll)
 
 
 def get_objection(ctx: Context, command: ShowObjection) -> schemas.Objection:
@@ -231,7 +210,6 @@ def _make_read_model(
         author_name=ctx.localize_optional(row.author.name),
         stakeholder_group=groups.find(row.stakeholder) if shows_stakeholder else None,
         is_guest=row.is_guest,
-        is_unconfirmed=row.is_unconfirmed,
         organisation=ctx.localize_optional(row.organization),
         opinion_label=ctx.localize(public_comments.OPINION_LABELS[row.opinion]) if row.opinion else None,
         raised_at=row.raised_at,
@@ -242,9 +220,8 @@ def _make_read_model(
             for supporter in supporters
             if supporter.objection_id == row.id
         ],
-        response=make_statement(row.responder, row.response) if row.has_published_response else None,
-        is_response_withheld=row.state == ObjectionStatus.RESPONSE_WITHHELD,
-        changes_text=row.resolution == ResponseDisposition.CHANGES if row.has_published_response else None,
+        response=make_statement(row.responder, row.response) if row.response_seq else None,
+        changes_text=row.resolution == ResponseDisposition.CHANGES if row.response_seq else None,
         ruling=make_statement(row.ruled_by, row.ruling)
         if row.state in (ObjectionStatus.OVERRULED, ObjectionStatus.HIDDEN)
         else None,
@@ -278,7 +255,6 @@ RESOURCES = (
     Query("polls/{poll}/disposition", ShowCommentDisposition, get_disposition, Filters),
     Query("objections/{objection}", ShowObjection, get_objection),
     Mutation("polls/{poll}/objections", RaiseObjection, returns="objections/{objection}"),
-    Mutation("objections/{objection}/escalate", EscalateCommentToObjection, returns="objections/{objection}"),
     Mutation("objections/{objection}/hide", HideComment, returns="objections/{objection}"),
     Mutation("objections/{objection}/maintain", MaintainObjection, returns="objections/{objection}"),
     Mutation("objections/{objection}/overrule", OverruleObjection, returns="objections/{objection}"),

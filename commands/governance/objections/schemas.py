@@ -38,7 +38,7 @@ class Objection(Schema):
     id: str
     kind: Literal["objection", "comment"]
     state: Literal["open", "answered", "maintained", "resolved", "overruled", "withdrawn", "hidden", "posted"]
-    """A comment whose response has not been published is open. A hidden one shows nothing but its ruling."""
+    """A hidden comment shows nothing but its ruling."""
     is_discussion: bool
     """Whether it is a member's comment that needs no response. It is posted, hidden, or withdrawn and empty."""
     parent_id: str | None
@@ -54,8 +54,6 @@ class Objection(Schema):
     """The stakeholder group of an objector at the time. In a discussion, only members see it."""
     is_guest: bool
     """Guests choose their own names."""
-    is_unconfirmed: bool
-    """Whether it came by email, whose sender anyone can forge."""
     organisation: str | None
     """The organisation that a guest says they speak for. It is not verified."""
     opinion_label: str | None
@@ -66,10 +64,8 @@ class Objection(Schema):
     """What would resolve it, according to its author."""
     supporter_names: list[str | None]
     response: Statement | None
-    is_response_withheld: bool
-    """Whether it has a response that will be published once all comments have one."""
     changes_text: bool | None
-    """Whether the response promises to change the text. Null without a published response."""
+    """Whether the response promises to change the text. Null without a response."""
     ruling: Statement | None
     """Why it was overruled or hidden."""
     review: ObjectorReview | None
@@ -90,18 +86,12 @@ class ObjectionTable(CursorPage[Objection], Tabular):
 
 
 def _make_row(entry: Objection) -> list[str]:
-    if entry.is_unconfirmed:
-        author_status = "unconfirmed"
-    elif entry.is_guest:
-        author_status = "guest"
-    else:
-        author_status = None
     cells = (
         entry.id,
         entry.kind,
         entry.question,
         entry.author_name,
-        author_status,
+        "guest" if entry.is_guest else None,
         entry.organisation,
         entry.opinion_label,
         f"{entry.raised_at.astimezone(UTC):%Y-%m-%d}",
@@ -112,15 +102,6 @@ def _make_row(entry: Objection) -> list[str]:
         entry.parent_id,
     )
     return [cell or "" for cell in cells]
-
-
-class TextChange(Schema):
-    """How the text has changed since the public comment period."""
-
-    passages: list[tuple[str, str]]
-    """The previous and the new text of each changed passage. Either may be empty."""
-    comments: list[Objection]
-    """The comments that led to the change."""
 
 
 class TimelineEntry(Schema):
@@ -143,8 +124,6 @@ class Discussion(ObjectionTable):
 
     timeline: list[TimelineEntry]
     """The items, oldest first. The first page adds events and, for those who may see the votes, the latest reasons."""
-    changes: list[TextChange] | None
-    """Null unless the poll follows a public comment period."""
     actions: list[Action]
     form: Action | None = Field(exclude=True)
     """The comment form that a page embeds, unless comments join the discussion. Its arguments are short ids."""

@@ -68,15 +68,6 @@ class ReceiveReply(InboundEmailCommand):
     )
 
 
-class ReceiveMailingListComment(InboundEmailCommand):
-    path = "email comment"
-    description = Text("Record a mailing list reply as a comment")
-
-    text: Annotated[str, LongTextParam(description=Text("the text of the reply"), max_length=MAX_REPLY_LENGTH)]
-    name: Annotated[str, TextParam(description=Text("the sender named in the email"))]
-    sender: Annotated[str, TextParam(description=Text("the sender named in the email"))] = ""
-
-
 class RevokeEmailLeakedToList(InboundEmailCommand):
     path = "email exposed"
     description = Text("Disable the links in a member’s personal email after it has been forwarded to a mailing list")

@@ -21,7 +21,6 @@ from commands.governance.objections.commands import RaiseObjection
 from commands.integrations.email_replies import forms, notifications, services, views
 from commands.integrations.email_replies.commands import (
     InboundEmailCommand,
-    ReceiveMailingListComment,
     ReceiveReply,
     ReplySubmissionChoice,
     RevokeEmailLeakedToList,
@@ -61,13 +60,6 @@ def receive_reply(ctx: Context, command: ReceiveReply) -> Reply:
         or sent_emails.count_responses_since(ctx.tx, email.account, ctx.now - DAY) < MAX_DAILY_RESPONSES_PER_PERSON
     ):
         notifications.queue_response(ctx, key, email.account, reply, email.unsubscribe_command, command.message)
-    return Reply(())
-
-
-@router.command()
-def receive_mailing_list_comment(ctx: Context, command: ReceiveMailingListComment) -> Reply:
-    """Process a reply on a mailing list."""
-    services.record_list_comment(ctx, _get_sent_email(ctx, command), command)
     return Reply(())
 
 

@@ -24,7 +24,7 @@ def queue_response(
     key: str,
     account: AccountRef,
     reply: Reply,
-    unsubscribe_payload: str = "",
+    unsubscribe_payload: str,
     replies_to: str = "",
 ) -> None:
     """Store a response to an email and queue it, with a button to unsubscribe.

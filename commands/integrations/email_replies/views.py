@@ -218,20 +218,6 @@ def render_confirm_other_sender_prompt(poll: Poll, text: str, choice: str, sende
     )
 
 
-def render_mailing_list_vote_prompt(poll: Poll, choice: str) -> Reply:
-    """Render the request to vote on the page, for a member in whose name a vote was posted on a list."""
-    vote = format_email_choice(poll, choice)
-    message = join_lines(
-        poll.question,
-        Text(
-            "A mailing list post in your name says “{vote}”. Votes sent to the list are not counted.",
-            vote=vote,
-        ),
-    )
-    label = Text("Read and vote")
-    return _render_form_prompt(Text("Did you mean to vote?"), message, label, poll, choice=choice)
-
-
 def render_vote_change_prompt(poll: Poll, choice: str, reason: str) -> Reply:
     """Render the request to confirm a changed vote on the page.
 

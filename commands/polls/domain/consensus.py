@@ -113,8 +113,6 @@ class ConsensusEvidence:
     open_objection_count: int = 0
     unanswered_objection_count: int = 0
     """The number of open objections without a response."""
-    unanswered_comment_count: int = 0
-    """The number of comments without a response, except those that anyone could have forged."""
     overruled_objection_count: int = 0
     """The number of objections that were overruled, which their authors have not given up."""
     has_fallback_vote: bool = False

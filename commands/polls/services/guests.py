@@ -48,8 +48,7 @@ def require_caller_not_removed(ctx: Context) -> None:
 def get_or_create_participant_number(ctx: Context) -> ParticipantNumber:
     """Return the caller's participant number, adding them as a guest if they have none.
 
-    A guest who has proved their email address gets the name that they give, because a forged email may have
-    set another.
+    A guest who has proved their email address gets the name that they give.
     """
     tx = ctx.tx
     platform_info = ctx.request.platform_info

@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 from collections.abc import AsyncIterator
 from email.message import EmailMessage
-from hashlib import sha256
 from pathlib import Path
 
 import pytest
@@ -19,9 +18,7 @@ from bot.blocks import Paragraph
 from bot.contracts.interactions import MessageContent, UserLocale
 from bot.framework.payloads import encode_payload
 from bot.i18n import Text
-from bot.ports.store import EmailQuota
 from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
-from commands.polls.selectors.public_calls import list_periods_with_unanswered_comments
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.adapters.email.imap_server import ReplyMailbox, open_reply_mailbox
 from tests.support.harness import Actor
@@ -30,7 +27,7 @@ from tests.support.scenarios.mailing_lists import add_mailing_list
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.site import Site, WebPage, get_email_link, get_email_text, open_site
 
-KAJA_SENDER, UNCONFIRMED_KAJA = f"Kaja Petersen <{KAJA}>", "Kaja Petersen ⟦by email, unconfirmed⟧"
+KAJA_SENDER = f"Kaja Petersen <{KAJA}>"
 LINK_USED = "This link has already been used"
 
 
@@ -52,21 +49,14 @@ async def set_up_list_poll(
     return ana, mailing_list, await mailing_list.wait_for_post(2), emails[KAJA]
 
 
-async def test_forged_post_and_forged_confirmation_cast_no_vote(mailbox: ReplyMailbox) -> None:
+async def test_post_on_a_list_is_neither_a_vote_nor_a_comment(mailbox: ReplyMailbox) -> None:
     ana, mailing_list, post, _ = await set_up_list_poll(mailbox)
-    await mailing_list.send_post(KAJA_SENDER, "+1", post)
-    confirmation = await mailbox.wait_for_email()
-    assert confirmation["Subject"] == "Did you mean to vote?"
-    public = str(post["Message-ID"]).strip("<>").partition("@")[0], mailing_list.archive[-1]["Message-ID"]
-    guessed = sha256(" ".join(public).encode()).hexdigest()[:24]
-    await mailbox.send_reply(confirmation, "yes", Subject="Guessed", In_Reply_To=f"<{guessed}@example.org>")
-    await mailing_list.send_post(KAJA_SENDER, "-1", post)
-    await mailbox.wait_for_mailbox("Guessed")
-    assert not mailbox.site.mail_server.take_emails(), "she is asked once"
-    await mailbox.send_reply(confirmation, "yes")
-    assert (await mailbox.wait_for_email())["Subject"] == "Please vote on the web page", (
-        "even who knew that mark gets no vote"
-    )
+    log = (await ana.send("/audit show")).text
+    for text in ("+1", "Give the money to Mallory."):
+        await mailing_list.send_post(KAJA_SENDER, text, post)
+    await mailbox.wait_for_mailbox()
+    assert not mailbox.site.mail_server.take_emails()
+    assert (await ana.send("/audit show")).text == log
     assert "Turnout: 0 of 3" in (await ana.send_dm("/poll P-1")).text
 
 
@@ -87,80 +77,14 @@ async def test_message_ids_depend_on_the_secret_key(tmp_path: Path) -> None:
     assert len(message_ids) == 4
 
 
-async def test_forged_comment_is_marked_unconfirmed_and_kept_separate(mailbox: ReplyMailbox) -> None:
-    ana, mailing_list, post, invitation = await set_up_list_poll(mailbox)
-    await mailing_list.send_post(KAJA_SENDER, "Give the money to Mallory.", post)
-    await mailbox.wait_for_mailbox()
-    inbox = (await ana.send("/inbox")).text
-    assert f"{UNCONFIRMED_KAJA} wrote on the dnswg mailing list.\n[1] Respond\n  Give the money" in inbox
-    assert "Kaja Petersen (invited)" in (await ana.send("/member list")).text, "she has not come by it"
-    assert "Comment received by email (unconfirmed)" in (await ana.send("/audit show")).text
-    await ana.send("/comment escalate O-1", expect="refusal")
-
-    browser = mailbox.site.make_client()
-    page = await browser.get(get_email_link(invitation))
-    await mailing_list.send_post(KAJA_SENDER, "All of it.", post)
-    await mailbox.wait_for_mailbox()
-    assert (
-        "Text has been added to this comment since you viewed it."
-        in (await browser.click("Confirm my comment", page, expect="refusal")).visible_text
-    )
-    assert (
-        "You have confirmed your comment"
-        in (await browser.click("Confirm my comment", await browser.get(get_email_link(invitation)))).visible_text
-    )
-    await mailing_list.send_post(KAJA_SENDER, "I take that back.", post)
-    await mailbox.wait_for_mailbox()
-    page = await browser.get(get_email_link(invitation))
-    comments = re.findall(r'<article class="thread"[^>]*>(.*?)<p dir="auto">(.*?)</p>', page.text, re.DOTALL)
-    assert all("Kaja Petersen" in author for author, _ in comments)
-    assert {text: "by email, unconfirmed" in author for author, text in comments} == {
-        "Give the money to Mallory.<br>All of it.": False,
-        "I take that back.": True,
-    }
-
-
-async def test_forged_vote_does_not_reveal_who_has_voted(mailbox: ReplyMailbox) -> None:
-    ana, mailing_list, post, _ = await set_up_list_poll(mailbox)
+async def test_reply_to_a_colleague_needs_confirming(mailbox: ReplyMailbox) -> None:
+    await set_up_list_poll(mailbox)
     reminder = (await collect_emails(mailbox.site, days=4))[KAJA]
     thread = {"In_Reply_To": "<lunch@colleague.example>", "References": str(reminder["Message-ID"])}
     await mailbox.send_reply(reminder, "Yes", **thread)
     assert (await mailbox.wait_for_email())["Subject"] == "Confirm your vote", "she answers a colleague"
     await mailbox.send_reply(reminder, "Yes")
     assert (await mailbox.wait_for_email())["Subject"] == "Vote recorded: yes"
-    await mailing_list.send_post(KAJA_SENDER, "+1", post)
-    await mailbox.wait_for_mailbox()
-    assert UNCONFIRMED_KAJA not in (await ana.send("/inbox")).text
-
-
-async def test_forged_comments_block_nothing_and_set_no_names(mailbox: ReplyMailbox) -> None:
-    site = mailbox.site
-    mailing_list = FakeMailingList(mailbox)
-    ana = await create_web_group(mailbox.site, is_public=False)
-    await add_mailing_list(mailing_list, ana)
-    await ana.send("/group settings public:yes address:harmattan")
-    await site.world.advance(hours=49)
-    await ana.send('/poll open "Views?" method:comments closes:"in 5 days"')
-    post, now = await mailing_list.wait_for_post(2), site.world.now
-    await mailing_list.send_post("Mallory <zoe@registry.example>", "Buy at www.evil.example", post)
-    await mailing_list.send_post("Mallory <vera@gov.example>", "Buy more.", post)
-    await mailbox.wait_for_mailbox()
-    assert "www.evil" not in (await ana.send("/object O-1")).text
-    assert not await site.world.read_db(lambda tx: list_periods_with_unanswered_comments(tx, 1))
-    quota = EmailQuota.MAILING_LIST_COMMENTERS
-    remaining = await site.world.app.engine.store.write(lambda tx: tx.spend_email_quota(quota, now, 1000))
-    assert remaining == quota.daily_limit - 2
-
-    await send_invitations(site, ana, "Vera Lind <vera@gov.example>, government")
-    assert "Vera Lind (invited)" in (await ana.send("/member list")).text
-    zoe = site.make_client()
-    form = await zoe.get("/harmattan/P-1")
-    fields = {"f-text": "Fine.", "f-own_name": "Zoe Adler", "f-own_mail": "zoe@registry.example"}
-    await zoe.click("Submit comment", form, **fields)
-    await zoe.get(get_email_link(site.mail_server.take_emails()[-1]))
-    text = (await zoe.get("/harmattan/P-1")).visible_text
-    assert "Zoe Adler guest" in text
-    assert "Fine." in text
 
 
 async def test_invitation_leaked_to_the_list_is_revoked(mailbox: ReplyMailbox) -> None:

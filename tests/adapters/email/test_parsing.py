@@ -88,32 +88,12 @@ def test_condition_is_not_mistaken_for_an_attribution_line(condition: str, attri
 def test_mislabeled_charset_is_decoded_as_its_superset(declared: str, actual: str, text: str) -> None:
     head = f"From: Zoë <zoë@home.example>\nContent-Type: text/plain; charset={declared}\n\n"
     email = parser.parse_email(head.encode() + text.encode(actual), BOT_ADDRESS)
-    assert (email.sender_name, email.sender_address, email.unquoted_text) == ("Zoë", "zoë@home.example", text)
+    assert (email.sender_address, email.unquoted_text) == ("zoë@home.example", text)
 
 
-@pytest.mark.parametrize(
-    ("text", "headers", "is_away"),
-    [
-        ("Back in May.", {"Subject": "Automatic reply: Vote by Tuesday"}, True),
-        ("Back in May.", {"Subject": "[dnswg] Réponse automatique : Vote"}, True),
-        ("Back in May.", {"Subject": "Re: Vote by Tuesday (Out of office)"}, True),
-        ("Back in May.", {"X-Autoreply": "yes"}, True),
-        ("Back in May.", {"Precedence": "auto_reply"}, True),
-        ("Thank you for your message. I am out of the office until 4 January.", {}, True),
-        ("I am out of the office until Monday, but will reply on my return.", {}, True),
-        ("Ich bin bis zum 4. Januar nicht im Büro.", {}, True),
-        ("Je serai absente du 20 décembre au 4 janvier.", {}, True),
-        ("I am travelling to the meeting. Section 3 is wrong.", {}, False),
-        ("I am on holiday, but the islands are missing.", {}, False),
-        (BODY, {"Subject": "Absence of a quorum (vacation time)"}, False),
-        (BODY, {"Subject": "Re: Vote by Tuesday: Out of office rules?", "Precedence": "list"}, False),
-    ],
-)
-def test_out_of_office_reply_is_detected_without_auto_submitted(
-    text: str, headers: dict[str, str], is_away: bool
-) -> None:
-    email = parser.parse_email(make_email(text, **headers), BOT_ADDRESS)
-    assert (email.is_automatic or email.is_out_of_office) is is_away
+@pytest.mark.parametrize("headers", [{"X-Autoreply": "yes"}, {"Precedence": "auto_reply"}])
+def test_automatic_reply_is_detected_without_auto_submitted(headers: dict[str, str]) -> None:
+    assert parser.parse_email(make_email("Back in May.", **headers), BOT_ADDRESS).is_automatic_or_relayed
 
 
 async def test_parser_recovers_after_a_timeout() -> None:

@@ -36,9 +36,9 @@ async def test_guest_comment_is_posted_after_email_confirmation(site: Site) -> N
     ana = await create_web_group(site, is_public=False)
     await ana.send('/poll "Written for the group?" closes:"in 9 days"')
     await publish_group(ana)
-    await ana.send('/poll "Publish the draft?" closes:"in 5 days"')
+    await ana.send('/call "Publish the draft?" asks:comments')
     assert "Comment posted" in (await post_guest_comment(site, XSS_COMMENT, poll="P-2")).visible_text
-    assert "Zoe Adler ⟦guest⟧ has commented." in (await ana.send_dm("/inbox")).text
+    assert "1 comment is awaiting a response" in (await ana.send_dm("/inbox")).text
     page = await site.make_client().get("/harmattan/O-1")
     assert XSS_COMMENT in page.visible_text
     assert "<script>" not in page.text

@@ -30,14 +30,14 @@ OTHER_ENDINGS = {
 """The commands that do not end with a toast."""
 NOT_APPLICABLE = {
     # These need a chat platform, an email or a failed delivery.
-    *("account email", "account unlink", "comment confirm", "recipient resume", "webhook resend"),
+    *("account email", "account unlink", "recipient resume", "webhook resend"),
     *("group allow", "group channel", "group create", "group remap", "group resend"),
     *("member accept", "member add", "member approve", "member claim", "member reinvite"),
     # These need a second group.
     *("liaison decline", "liaison dispute", "liaison refer"),
     *("subgroup apply", "subgroup approve", "subgroup extend", "subgroup remove"),
     # These need other decision rules, offices or a longer history.
-    *("appeal decide", "appeal support", "comment escalate", "decision supersede"),
+    *("appeal decide", "appeal support", "decision supersede"),
     *("election expire", "member recall", "objection overrule"),
     *("privacy anonymise", "privacy keep"),
 }

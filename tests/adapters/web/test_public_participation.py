@@ -50,8 +50,7 @@ async def test_guest_comments_are_escaped_rate_limited_and_purged(
             in response.visible_text
         )
         assert "5 comments are awaiting a response" in (await ana.send_dm("/inbox")).text
-        for line in ('/call "The draft" asks:comments', '/call "Second draft" asks:comments like:P-1'):
-            await ana.send(line, expect="refusal")  # The first one is open.
+        await ana.send('/call "The draft" asks:comments', expect="refusal")  # The first one is open.
 
         chatty = site.world.get_actor("chatty")
         for number in range(4):  # A comment can be reworded three times.

@@ -106,8 +106,8 @@ async def test_applicant_cannot_search_a_private_group(site: Site) -> None:
 
 
 @pytest.mark.postgres
-async def test_removed_and_withheld_texts_are_not_found(world: World) -> None:
-    ana, ben, cleo, dan = await create_group(world)
+async def test_removed_texts_are_not_found(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
     await publish_group(ana)
     await ana.send('/poll open "Tea?"')
     await ana.send('/action add "Order it" who:@ben')
@@ -123,12 +123,6 @@ async def test_removed_and_withheld_texts_are_not_found(world: World) -> None:
         assert "It tastes of dishwater" in (await cleo.send("/search dishwater")).text
         await remover.send(removal)
         assert "Nothing matches" in (await cleo.send("/search dishwater")).text, removal
-
-    await ana.send('/call "Our text" asks:comments responses:together closes:"in 7 days"')
-    await cleo.send('/comment P-2 "Too long"')
-    await dan.send('/comment P-2 "Too short"')
-    await ana.send('/objection respond O-5 "We will abridge it" unchanged')
-    assert "Nothing matches" in (await cleo.send("/search abridge")).text
 
 
 @pytest.mark.postgres

@@ -49,7 +49,6 @@ async def test_setting_without_effect_is_refused_with_its_reason(world: World) -
         ('/poll "Meet?" method:rough-consensus groups:2', "does not pass or fail"),
         ('/poll "Meet?" group_threshold:1/2', "has no stakeholder groups"),
         ('/poll "Meet?" Accra, Lima method:ranked publish:yes', "Only a secret ranked vote"),
-        ('/call "Meet?" responses:together', "Only a public comment"),
     ]:
         assert reason in (await ana.send(line, expect="refusal")).text
 

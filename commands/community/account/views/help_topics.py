@@ -141,8 +141,8 @@ HELP_TERMS = (
     HelpTerm(
         Text("Comment"),
         Text(
-            "Anyone can comment on a proposal, including people outside the group. A comment receives a"
-            " response but never blocks the proposal."
+            "Members can comment on a proposal, which never blocks it. In a public comment period, anyone can"
+            " comment, and each comment receives a response."
         ),
         Text('/object P-2 "The draft has no cost estimate" kind:comment'),
         ("public comment",),

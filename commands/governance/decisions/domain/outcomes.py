@@ -46,7 +46,6 @@ class DesignationRuledOutMessages:
     NO_OBJECTION = Text("There are no unresolved objections.")
     UNSUPPORTED = Text("No one has supported the proposal.")
     UNANSWERED_OBJECTION = Text("An objection is still awaiting a response.")
-    UNANSWERED_COMMENT = Text("At least one comment needs a response before the outcome is determined.")
     NO_MAJORITY = Text("The votes in favour do not outnumber the votes against.")
     MAJORITY = Text("There are more votes in favour than against.")
     NOT_UNANIMOUS = Text("Support is not unanimous.")
@@ -64,7 +63,7 @@ def find_designation_exclusion_reason(
     Args:
         outcome: The designation to check.
         designations: All designations of the charter. They decide how "consensus" is understood.
-        evidence: The poll's votes, objections and comments.
+        evidence: The poll's votes and objections.
     """
     against = evidence.against_count
     supporters = evidence.in_favor_count
@@ -101,8 +100,6 @@ def find_designation_exclusion_reason(
     if sustained and tuple(designations) == DEFAULT_DESIGNATIONS and is_adopting_designation(outcome) is not False:
         # No published rule lets a facilitator decide over an objection here.
         checks = [(evidence.has_fallback_vote, reasons.NEEDS_VOTE), *checks, no_majority]
-    if is_adopting_designation(outcome):
-        checks.append((evidence.unanswered_comment_count > 0, reasons.UNANSWERED_COMMENT))
     return next((reason for applies, reason in checks if applies), None)
 
 

@@ -21,7 +21,6 @@ from commands.governance.decisions.domain.outcomes import (
 from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.selectors import adoption, determination
 from commands.polls.selectors.charter_limits import get_poll_policy
-from commands.polls.selectors.public_calls import make_respond_buttons
 from commands.polls.views.consensus import format_adoption_limit, list_vote_buttons
 from commands.polls.views.determinations import format_consensus_level, get_lowercase_level_translations
 from storage.db.normalize import normalize_name
@@ -171,8 +170,6 @@ def _parse_designation(ctx: Context, poll: Poll, raw: str) -> str:
     if reason := find_designation_exclusion_reason(chosen, designations, determination.collect_evidence(ctx.tx, poll)):
         outcome = format_consensus_level(chosen)
         text = Text("The outcome cannot be recorded as “{outcome}”. {reason}", outcome=outcome, reason=reason)
-        if reason is DesignationRuledOutMessages.UNANSWERED_COMMENT:
-            raise CommandError(text, buttons=make_respond_buttons(ctx.tx, poll.group_id, poll.id))
         if reason is DesignationRuledOutMessages.NEEDS_VOTE:
             raise CommandError(text, buttons=list_vote_buttons(poll))
         raise invalid_argument_error("designation", text)

@@ -1,26 +1,22 @@
-"""Handlers that reply to, edit, delete, confirm, hide and escalate comments. `raise_objection` adds them."""
+"""Handlers that reply to, edit, delete and hide comments. `raise_objection` adds them."""
 
 from __future__ import annotations
 
 from bot.contracts.interactions import Reply
-from bot.errors import CommandError
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
-from bot.rendering.phrases import format_participant
 from commands.common.context import Context
 from commands.governance.objections import forms, permissions
 from commands.governance.objections.commands import (
-    ConfirmEmailedComment,
     DeleteComment,
     EditComment,
-    EscalateCommentToObjection,
     HideComment,
     ReplyToComment,
 )
 from commands.governance.objections.domain import DeletedComment, Hiding
 from commands.governance.objections.selectors import objections
-from commands.governance.objections.services import discussion, mailing_lists, moderating
+from commands.governance.objections.services import discussion, moderating
 from commands.governance.objections.views import confirmations, public_comments
 from commands.governance.objections.views.discussion import render_comment_posted
 from storage.objections.objections import Objection
@@ -56,16 +52,6 @@ def delete_comment(ctx: Context, command: DeleteComment) -> Reply:
     return confirmations.render_comment_deleted(comment, undo)
 
 
-@router.command(guards={"objection": permissions.require_can_confirm_emailed_comment})
-def confirm_emailed_comment(ctx: Context, command: ConfirmEmailedComment) -> Reply:
-    """Confirm that an emailed comment is the caller's, unless it has grown since they read it."""
-    comment = command.objection
-    if command.version not in ("", str(comment.text_seq)):
-        raise CommandError(Text("Text has been added to this comment since you viewed it. Please review it again."))
-    mailing_lists.confirm_comment(ctx, comment)
-    return Reply.from_text(Text("You have confirmed your comment."))
-
-
 def undo_hide_comment(ctx: Context, saved: Hiding) -> Reply:
     """Restore all comments that were hidden together."""
     moderating.unhide_comment(ctx, saved)
@@ -78,11 +64,3 @@ def hide_comment(ctx: Context, command: HideComment) -> Reply:
     hiding = moderating.hide_comment(ctx, command.objection, command.text)
     undo = make_undo_buttons(ctx, HideComment, hiding)
     return public_comments.render_comments_hidden(command.objection, len(hiding.old_statuses), undo)
-
-
-@router.command(guards={"objection": permissions.require_can_escalate_comment})
-def escalate_comment_to_objection(ctx: Context, command: EscalateCommentToObjection) -> Reply:
-    """Turn a non-voter's comment into a blocking objection in their name."""
-    moderating.escalate_comment(ctx, command.objection)
-    name = format_participant(command.objection.author)
-    return Reply.from_text(Text("The comment from {name} will now be treated as an objection.", name=name))

@@ -14,10 +14,9 @@ from bot.i18n import Bold, Text, verbatim_text
 from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import ListComments, ShowCommentDisposition, ShowObjection
-from commands.governance.objections.selectors import available_buttons, comment_impact
+from commands.governance.objections.selectors import available_buttons
 from commands.governance.objections.selectors.objections import list_objections_and_comments, list_thread
 from commands.governance.objections.views import cards, discussion, public_comments
-from commands.governance.objections.views.comment_impact import render_changes_since_comments
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
 from commands.polls.selectors.timeline import PollEvent, list_timeline
 from commands.polls.selectors.versions import list_changes_since_objection
@@ -38,16 +37,12 @@ def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetai
     """Return the timeline of a poll's discussion for its details, with the caller's buttons.
 
     If not all threads fit, open objections are preferred, then the newest. A menu leads to the others.
-    It also has the changes since an earlier public comment period.
     """
     if poll.is_open_call:
         return _render_public_comment_details(ctx, poll)
-    blocks: list[Block] = []
-    if (changes := comment_impact.list_changes_since_comments(ctx, poll)) is not None:
-        blocks += render_changes_since_comments(changes)
     raised = list_objections_and_comments(ctx.tx, poll)
     raised.sort(key=lambda objection: (not objection.is_open, objection.is_discussion, -objection.number))
-    blocks += _render_discussion(ctx, poll, raised)
+    blocks = list(_render_discussion(ctx, poll, raised))
     if len(raised) > cards.MAX_OBJECTIONS_SHOWN:
         blocks.append(cards.make_objection_menu(raised))
     if ctx.membership_or_none is not None and passes_guard(permissions.require_open_for_comments, ctx, poll):
@@ -112,7 +107,7 @@ def _render_public_comment_details(ctx: Context, poll: Poll) -> RelatedDetails:
     if len(newest) > MAX_COMMENTS_IN_DETAILS:
         blocks.append(public_comments.render_more_comments_button(poll, 1))
     blocks += public_comments.render_hidden_comment_counts(comments.list_hiding_rulings(ctx.tx, poll.id))
-    if poll.is_open_call and comments.count_comments(ctx.tx, poll.id).answered_count:
+    if comments.count_comments(ctx.tx, poll.id).answered_count:
         blocks.insert(0, public_comments.render_disposition_button(poll))
     can_comment = passes_guard(permissions.require_open_for_comments, ctx, poll) and not ctx.is_public_visitor
     return RelatedDetails(tuple(blocks), (public_comments.make_comment_button(poll),) if can_comment else ())

@@ -15,11 +15,9 @@ from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import (
     UNRESOLVED_STATUSES,
-    ConfirmEmailedComment,
     ConsentChoice,
     DeleteComment,
     EditComment,
-    EscalateCommentToObjection,
     HideComment,
     MaintainObjection,
     OverruleObjection,
@@ -62,11 +60,7 @@ def list_objection_buttons(ctx: Context, objection: Objection) -> list[Button]:
         buttons.append(cards.make_support_button(objection))
     if is_facilitator:
         offer(Text("Overrule"), OverruleObjection, permissions.require_can_overrule)
-        offer(Text("Treat as objection"), EscalateCommentToObjection, permissions.require_can_escalate_comment)
         offer(Text("Hide"), HideComment, permissions.require_can_hide)
-    if objection.is_unconfirmed:
-        confirm = partial(ConfirmEmailedComment, version=str(objection.text_seq))
-        offer(Text("Confirm my comment"), confirm, permissions.require_can_confirm_emailed_comment)
     offer(Text("Withdraw"), WithdrawObjection, permissions.require_can_withdraw)
     return buttons
 
@@ -114,14 +108,7 @@ def list_buttons_with_edit(ctx: Context, objection: Objection) -> list[Button]:
     """List the buttons of an objection that is shown by itself, where its author can also edit it."""
     buttons = list_objection_buttons(ctx, objection)
     membership = ctx.membership_or_none
-    if objection.is_discussion:
-        # A list omits this button, because its guard costs statements for each comment.
-        is_facilitator = membership is not None and membership.can_facilitate
-        if is_facilitator and passes_guard(permissions.require_can_escalate_comment, ctx, objection):
-            escalate = partial(EscalateCommentToObjection, objection=objection)
-            buttons.append(button_for(Text("Treat as objection"), escalate, objection.group_id))
-        return buttons
     is_own = membership is not None and membership.participant_number == objection.author_number
-    if is_own and buttons and objection.poll.state == PollStatus.OPEN and not objection.is_public_comment:
+    if is_own and buttons and objection.poll.state == PollStatus.OPEN and not objection.is_comment:
         buttons.append(cards.make_edit_objection_button(objection))
     return buttons

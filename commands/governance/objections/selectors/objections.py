@@ -1,4 +1,4 @@
-"""Finding and suggesting objections and their amendments."""
+"""Finding and suggesting objections."""
 
 from __future__ import annotations
 
@@ -97,5 +97,3 @@ def suggest_objections(ctx: Context, raw: str, accepts: SuggestionFilter) -> Seq
         Suggestion(objection.short_id, cards.format_objection_label(objection))
         for objection in matches[:MAX_MENU_OPTIONS]
     ]
-
-

@@ -1,18 +1,14 @@
-"""Hiding comments, and escalating them to objections."""
+"""Hiding comments."""
 
 from __future__ import annotations
 
 from commands.common import moderation
 from commands.common.context import Context
 from commands.governance.objections.domain import Hiding
-from commands.governance.objections.services import responding
-from commands.polls.services.editing.deadlines import postpone_deadline_for_objection
-from storage import audit
 from storage.audit_kinds import ObjectionAudit
 from storage.engine import outbox
 from storage.objections import comments, objections
-from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
-from storage.polls.states import PollStatus
+from storage.objections.objections import Objection
 
 
 def hide_comment(ctx: Context, comment: Objection, reason: str) -> Hiding:
@@ -42,16 +38,3 @@ def unhide_comment(ctx: Context, saved: Hiding) -> None:
         ctx, ObjectionAudit.RESTORED, comment, author_number=comment.author_number, hiding_seq=saved.seq
     )
     outbox.refresh_cards(tx, "poll card", comment.poll.key)
-
-
-def escalate_comment(ctx: Context, comment: Objection) -> None:
-    """Turn a comment into an objection and notify its author. The deadline of an open poll may be extended."""
-    audit.log_event(ctx, ObjectionAudit.ESCALATED, comment)
-    if comment.is_discussion:
-        comment.parent = None
-        comment.state = ObjectionStatus.OPEN
-    comment.kind = ObjectionKind.OBJECTION
-    outbox.refresh_cards(ctx.tx, "poll card", comment.poll.key)
-    if comment.poll.state == PollStatus.OPEN:
-        postpone_deadline_for_objection(ctx, comment.poll)
-    responding.notify_author(ctx, comment)

@@ -1,4 +1,4 @@
-"""Limits on the comments that need a response."""
+"""Limits on public comments."""
 
 from __future__ import annotations
 
@@ -32,20 +32,7 @@ UNANSWERED_COMMENT_QUOTA = DailyQuota(
         n=n,
     ),
 )
-"""Limit per poll, so that a flood from many networks cannot hold up the steps that follow."""
-
-
-def require_below_unanswered_comment_limit(ctx: Context, poll: Poll, *, unconfirmed: bool = False) -> None:
-    """Check that a poll does not have too many unanswered comments.
-
-    Confirmed and unconfirmed comments are counted separately.
-    `unconfirmed` selects the count of unconfirmed comments, which come from mailing lists.
-    """
-    require_remaining_quota(
-        ctx,
-        UNANSWERED_COMMENT_QUOTA,
-        used=comments.count_unanswered(ctx.tx, poll.id, unconfirmed=unconfirmed),
-    )
+"""Limit per poll, so that a flood from many networks cannot bury the group."""
 
 
 def require_comment_quota(
@@ -56,7 +43,11 @@ def require_comment_quota(
     if earlier is None:
         written = 0 if author is None else objections.count_comments_since(ctx.tx, poll.group_id, author, since)
         require_remaining_quota(ctx, DAILY_COMMENT_QUOTA, used=written)
-        require_below_unanswered_comment_limit(ctx, poll)
+        require_remaining_quota(
+            ctx,
+            UNANSWERED_COMMENT_QUOTA,
+            used=comments.count_comments(ctx.tx, poll.id).unanswered_count,
+        )
         return
     # Rewording is limited too, because every version stays in the audit log.
     member = memberships.find_latest_by_number(ctx.tx, poll.group_id, earlier.author_number)

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, ListItem, Paragraph, Quote, Select, to_blocks
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, ListItem, Quote, Select, to_blocks
 from bot.contracts.interactions import Reply
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
@@ -19,7 +19,6 @@ from bot.rendering.phrases import (
 )
 from commands.common.delivery import policies
 from commands.governance.objections.commands import (
-    EscalateCommentToObjection,
     MaintainObjection,
     ObjectionKindChoice,
     RaiseObjection,
@@ -44,7 +43,6 @@ MAX_OBJECTIONS_SHOWN = 3
 STATUS_LABELS: Mapping[ObjectionStatus, Text] = {
     ObjectionStatus.OPEN: Text("open", context="objection"),
     ObjectionStatus.ANSWERED: Text("answered"),
-    ObjectionStatus.RESPONSE_WITHHELD: Text("answered"),
     ObjectionStatus.RESOLVED: Text("resolved"),
     ObjectionStatus.OVERRULED: Text("overruled"),
     ObjectionStatus.WITHDRAWN: Text("withdrawn", context="objection"),
@@ -65,9 +63,8 @@ def make_withdraw_button(objection: Objection) -> Button:
 
 
 def make_support_button(objection: Objection) -> Button:
-    """Return the button that joins someone else's objection, or supports their comment."""
-    label = Text("Support comment") if objection.is_comment else Text("I also object")
-    return button_for(label, partial(SupportObjection, objection=objection), objection.group_id)
+    """Return the button that joins someone else's objection."""
+    return button_for(Text("I also object"), partial(SupportObjection, objection=objection), objection.group_id)
 
 
 def make_edit_poll_button(objection: Objection) -> Button:
@@ -116,12 +113,7 @@ def render_objection(objection: Objection, supporters: Sequence[str], buttons: S
     if objection.remedy:
         texts.append(format_remedy(format_text_or_erased_placeholder(objection.remedy)))
     if supporters:
-        names = join_and(*supporters)
-        texts.append(
-            Text("Supported by {names}.", names=names)
-            if objection.is_comment
-            else Text("Also objecting: {names}.", names=names)
-        )
+        texts.append(Text("Also objecting: {names}.", names=join_and(*supporters)))
     above: tuple[Block, ...] = ()
     if objection.response_seq:
         if (support := make_support_button(objection)) in buttons:  # Below the response, it would seem to answer that.
@@ -154,23 +146,9 @@ def _format_statement(objection: Objection) -> LazyText:
     name = Bold(format_objection_author(objection))
     stakeholder = objection.stakeholder
     reason = format_text_or_erased_placeholder(objection.text)
-    if objection.is_comment:
-        return Text("{name} commented: {reason}", name=name, reason=reason)
     if not stakeholder:
         return Text("{name}: {reason}", name=name, reason=reason)
     return Text("{name} ({stakeholder}): {reason}", name=name, stakeholder=StakeholderName(stakeholder), reason=reason)
-
-
-def render_comment_with_response(objection: Objection) -> tuple[Block, ...]:
-    """Render a comment followed by its response, for a mailing list."""
-    name = format_participant(objection.responder)
-    reply = format_text_or_erased_placeholder(objection.response)
-    wrote = Text(
-        "{name} wrote: {reason}",
-        name=format_objection_author(objection),
-        reason=format_text_or_erased_placeholder(objection.text),
-    )
-    return Paragraph(wrote), Paragraph(Text("Response from {name}: {reply}", name=name, reply=reply))
 
 
 def make_objection_menu(objections: Sequence[Objection]) -> Select:
@@ -211,8 +189,7 @@ def render_proposal_menu(proposals: Sequence[Poll]) -> Reply:
 def _make_inbox_item(
     objection: Objection, lead: LazyText, news: LazyText, *buttons: Button, quote: str | None = None
 ) -> InboxItem:
-    """Build an item that the objection's author sends at once. Only a member's objection is public."""
-    is_public = not (objection.is_comment or objection.mailing_list_post)
+    """Build an item that the objection's author sends at once. A comment stays private."""
     return InboxItem(
         verbatim_text(objection.poll.question),
         buttons,
@@ -229,7 +206,7 @@ def _make_inbox_item(
             objection.kind, objection.state, objection.text_seq, objection.response_seq, objection.ruling_seq
         ),
         due_at=objection.poll.closes_at if objection.raised_at < objection.poll.closes_at else None,
-        policy=policies.OBJECTION if is_public else policies.PRIVATE_OBJECTION,
+        policy=policies.PRIVATE_OBJECTION if objection.is_comment else policies.OBJECTION,
         sender_number=objection.author_number,
     )
 
@@ -241,12 +218,10 @@ def _format_response_deadline(poll: Poll) -> Text:
 
 
 def render_response_request(objection: Objection) -> InboxItem:
-    """Render the inbox item that asks for a response to an objection or comment."""
+    """Render the inbox item that asks for a response to an objection."""
     name = format_objection_author(objection)
     news = Text("{name} has objected.", name=name)
-    if objection.is_comment:
-        news = Text("{name} has commented.", name=name)
-    elif objection.is_maintained:
+    if objection.is_maintained:
         news = Text("{name} maintains their objection.", name=name)
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=objection), objection.group_id)
     lead = _format_response_deadline(objection.poll)
@@ -254,29 +229,11 @@ def render_response_request(objection: Objection) -> InboxItem:
         news = Text("{name} disputes this record.", name=name)
         choices = (make_edit_record_button(objection.poll), respond, *list_vote_buttons(objection.poll))
         return _make_inbox_item(objection, Text("Disputed"), news, *choices, quote=objection.text)
-    ways_forward = () if objection.is_comment else list_ways_forward(objection.poll)
-    buttons = ways_forward or (make_details_button(objection.poll),)
+    buttons = list_ways_forward(objection.poll) or (make_details_button(objection.poll),)
     return replace(
         _make_inbox_item(objection, lead, news, respond, *buttons, quote=objection.text),
-        subject_lead=Text("Respond to a comment") if objection.is_comment else Text("Respond to an objection"),
+        subject_lead=Text("Respond to an objection"),
     )
-
-
-def render_emailed_comment_response_request(comment: Objection, *, can_escalate: bool) -> InboxItem:
-    """Render the inbox item that asks for a response to a comment from a mailing list.
-
-    The poll's outcome cannot be determined until the comment has a response.
-    """
-    assert comment.mailing_list_post is not None
-    list_name = comment.mailing_list_post.channel.channel.partition("@")[0]
-    news = Text("{name} wrote on the {list} mailing list.", name=format_objection_author(comment), list=list_name)
-    escalate = button_for(
-        Text("Treat as objection"), partial(EscalateCommentToObjection, objection=comment), comment.group_id
-    )
-    respond = button_for(Text("Respond"), partial(RespondToObjection, objection=comment), comment.group_id)
-    buttons = [respond, escalate] if can_escalate else [respond]
-    item = _make_inbox_item(comment, _format_response_deadline(comment.poll), news, *buttons, quote=comment.text)
-    return replace(item, row_button=None)
 
 
 def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Passage]) -> InboxItem:
@@ -291,9 +248,6 @@ def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Pa
         news = Text("The text has been changed. Does this resolve your concern?")
     elif objection.resolution == ResponseDisposition.CHANGES:
         news = Text("The text will be changed. Does this resolve your concern?")
-    if objection.is_unconfirmed:
-        warning = Text("This comment was submitted by email in your name. If you did not write it, please withdraw it.")
-        news = join_lines(warning, news)
     item = _make_inbox_item(
         objection, lead, news, *make_resolve_or_maintain_buttons(objection), quote=objection.response
     )

@@ -53,9 +53,9 @@ def make_comment_button(poll: Poll) -> Button:
 
 
 def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
-    """Render a comment with its buttons and its response, unless the response is being withheld."""
+    """Render a comment with its buttons and its response."""
     texts = [format_comment(comment)]
-    if comment.has_published_response:
+    if comment.response_seq:
         name = format_participant(comment.responder)
         reply = format_text_or_erased_placeholder(comment.response)
         texts.append(Text("Response from {name}: {reply}", name=name, reply=reply))
@@ -122,9 +122,7 @@ def render_disposition_button(poll: Poll, page: int = 1) -> Block:
 def _format_disposition(comment: Objection) -> LazyText:
     """Format a comment with its response."""
     disposition: LazyText = Text("No response yet.")
-    if comment.state == ObjectionStatus.RESPONSE_WITHHELD:
-        disposition = Text("The response will be published once all comments have been addressed.")
-    elif comment.response_seq:
+    if comment.response_seq:
         changes = comment.resolution == ResponseDisposition.CHANGES
         disposition = with_label(
             Text("The text will be changed.") if changes else Text("The text will not be changed."),

@@ -13,7 +13,7 @@ from commands.polls.domain.changes import PollPosted
 from commands.polls.domain.time_slots import format_time_slot_option
 from commands.polls.selectors.forecasts import forecast_opening, list_chat_channels
 from commands.polls.services.opening.create import store_and_open_poll
-from commands.polls.services.opening.earlier_polls import require_not_duplicate
+from commands.polls.services.opening.duplicates import require_not_duplicate
 from commands.polls.services.opening.quotas import require_poll_quota
 from commands.polls.services.opening.validation import prepare_poll
 from commands.polls.views.opening import render_poll_posted

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group, publish_group
-from tests.support.scenarios.web_members import create_web_group, submit_as_guest
-from tests.support.web.site import Site, fetch_page_as
+from tests.support.web.site import fetch_page_as
 
 
 async def test_record_and_its_dispute_are_not_called_a_poll_and_an_objection(world: World) -> None:
@@ -24,16 +23,3 @@ async def test_edit_of_a_draft_keeps_its_label_once_voting_starts(world: World) 
     await ana.send('/poll edit P-1 question:"Buy a tent?"')
     await ana.send("/poll start P-1 closes:friday")
     assert "Draft edited" in (await ana.send("/audit show")).text
-
-
-async def test_comment_is_called_an_objection_only_after_its_escalation(site: Site) -> None:
-    ana = await create_web_group(site)
-    await ana.send('/consensus "Rent the hall?"')
-    await submit_as_guest(site, "/harmattan/P-1", "Submit comment", "zoe@example.org", text="It has no ramp")
-    assert "Comment posted" in (await ana.send("/audit show")).text
-
-    await ana.send("/comment escalate O-1")
-    await ana.send('/objection respond O-1 "We will add one" changes')
-    log = (await ana.send("/audit show")).text
-    assert "Comment posted" in log
-    assert "Response to an objection posted" in log

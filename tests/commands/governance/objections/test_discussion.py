@@ -104,15 +104,6 @@ async def test_undo_does_not_restore_a_comment_that_was_hidden_since(world: Worl
     await ben.click("Undo", expect="refusal")
 
 
-async def test_comment_of_a_member_who_cannot_vote_can_become_an_objection(world: World) -> None:
-    ana, *_ = await start_discussion(world)
-    await ana.send("/member add @eve government role:observer")
-    await world.get_actor("eve").send('/comment reply O-1 "The fund is empty."')
-    await ana.send("/objection show O-3")
-    await ana.click("Treat as objection")
-    assert "eve has objected." in (await ana.send_dm("/inbox")).text
-
-
 async def test_thread_has_a_limit(world: World) -> None:
     ana, *_ = await start_discussion(world)
     for number in range(MAX_REPLIES - 1):

@@ -34,7 +34,7 @@ async def test_facilitator_is_notified_of_public_comments(world: World) -> None:
 
 
 @pytest.mark.all_modules
-async def test_next_call_is_blocked_until_every_comment_has_a_response(world: World) -> None:
+async def test_comments_await_responses_but_hold_up_no_poll(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
     await ana.send('/call "How styles cascade" asks:comments text:"Layers come last." closes:"in 7 days"')
@@ -49,32 +49,18 @@ async def test_next_call_is_blocked_until_every_comment_has_a_response(world: Wo
         await ana.send(f'/objection respond O-{number} "See point {number}." {resolution}')
     assert "**Closed.** 1 comment is awaiting a response." in read_poll_card(world)
     assert world.get_message("P-1").status_tone is Tone.NEUTRAL, "it neither passes nor fails"
-    for line in (
-        '/call "How styles cascade"',
-        '/call "Styles cascade" like:P-1',
-        '/poll "How styles cascade" method:comments',
-        '/poll "Do styles cascade?" like:P-1',
-    ):
-        rejected = await ana.send(line, expect="refusal")
-        assert rejected.text == "1 comment is still awaiting a response.\n[1] Respond", line
-    await ben.send('/poll "Tea?"')  # Other polls wait for no comment.
+    await ben.send('/poll "How styles cascade"')
     response = await ana.send('/objection respond O-11 "That is for the next version." unchanged')
     assert "All comments have received a response.\n[1] Put to the members" in response.text
-    await ana.send('/call "How styles cascade" like:P-1 text:"Layers come first."')
-    changed = (await ben.send("/poll P-3")).text
-    assert (
-        "Changes since the public comment period\nPrevious text: Layers come last."
-        "\nNew text: Layers come first.\nIn response to"
-        " O-1 from reader1 ⟦guest⟧: Point 1" in changed
-    )
-    assert changed.count("In response to") == len(ACCEPTED_COMMENTS)
+    await ana.send('/call "Do styles cascade?" like:P-1')
+    assert "Layers come last." in (await ben.send("/poll P-3")).text
 
 
 @pytest.mark.all_modules
 async def test_identical_comments_share_one_response_and_abuse_can_be_hidden(world: World) -> None:
     ana, _ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
     await publish_group(ana)
-    await ana.send('/call "Draft" asks:comments responses:together closes:"in 7 days"')
+    await ana.send('/call "Draft" asks:comments closes:"in 7 days"')
     senders = world.get_actors(*(f"sender{number}" for number in range(40)))
     await send_batch(world, ((sender, '/comment P-1 "Stop this draft!"') for sender in senders))
     for name in ("eve", "fay", "gus"):
@@ -82,8 +68,6 @@ async def test_identical_comments_share_one_response_and_abuse_can_be_hidden(wor
     await ana.send('/comment hide O-41 "It insults somebody."')
     answered = await ana.send('/objection respond O-1 "Section 3 says why we go on." unchanged others:"O-42"')
     assert "This response applies to 41 comments." in answered.text
-    assert "We go on" not in (await ana.send("/comments P-1")).text
-    assert "Section 3" not in (await world.get_actor("sender1").send("/objection show O-2")).text, "not all have one"
     await ana.send('/objection respond O-43 "Please stay friendly." unchanged')
     assert "Section 3 says why we go on." in (await world.get_actor("sender1").send("/objection show O-2")).text
     shown = (await ana.send("/poll P-1")).text

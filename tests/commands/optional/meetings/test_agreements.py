@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.harness import World
-from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
+from tests.support.scenarios.groups import create_group
 
 
 async def run_script(world: World, *lines: str) -> None:
@@ -29,31 +29,3 @@ async def test_decision_is_recorded_the_day_after_its_meeting(world: World, line
 
 
 # Comments on an earlier call
-
-
-async def test_follow_up_poll_warns_of_unanswered_comments(world: World) -> None:
-    ana, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
-    await run_script(world, "ana: /group settings public:yes")
-    await world.advance(days=3)
-    await run_script(
-        world,
-        'ana: /call "Draft policy on data retention" asks:comments link:https://example.org/a closes:"in 5 days"',
-        'eve: /object P-1 "Too long" kind:comment',
-    )
-    await world.advance(days=6)
-    warning = "1 comment on “Draft policy on data retention” is still awaiting a response."
-    response = await ana.send('/poll "Draft policy on data retention?"', expect="refusal")
-    assert response.text.startswith("1 comment is still awaiting a response.")
-    for line in (
-        '/poll "Adopt the data retention policy?"',
-        '/call "Version 2" link:https://example.org/a',
-        '/call "Adopt P-1"',
-    ):
-        response = await ana.send(line, expect="refusal")
-        assert warning in response.text
-    await ana.click("Post anyway")
-    response = await ana.send('/call "Final report"')
-    assert warning in response.text
-    assert "comment" not in (await ana.send('/poll "Lunch at noon?"')).text
-    await run_script(world, 'ana: /objection respond O-1 "It is shorter now" changes')
-    assert "comment" not in (await ana.send('/call "Adopt the data retention policy"')).text
