@@ -233,9 +233,8 @@ def render_email_layout(locale: UserLocale) -> str:
         button_label=label,
         button_url="",
         unsubscribe_url="/",
-        reply_to=("ana", ""),
     )
-    return render_email(email, "")[0]
+    return render_email(email, "", reads_replies=False)[0]
 
 
 async def fetch_public_page(world: World, address: str, language: str) -> str:

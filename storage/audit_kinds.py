@@ -140,7 +140,6 @@ class MemberAudit(AuditKind):
     REMOVED = "member.removed"
     REINSTATED = "member.reinstated"
     LEFT = "member.left"
-    LINK_ISSUED = "member.link_issued"
     TERM_EXPIRED = "member.term_expired"
     TERM_RESTORED = "member.term_restored"
 

@@ -60,7 +60,7 @@ class EmailPlatform(Generic[T]):
         """Check the public URL, the SMTP server and the mailbox, as far as they are configured."""
         settings = self._settings
         if settings.smtp_url is None and settings.mail_from is None:
-            return [CheckResult("email", "not configured, so members need Slack, Discord or a link from a coordinator")]
+            return [CheckResult("email", "not configured, so members need Slack or Discord")]
         results = [await self._url_monitor.check()] if settings.can_send_email else []
         results += await self.gateway.check()
         if settings.can_receive_email:

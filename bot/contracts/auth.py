@@ -25,8 +25,6 @@ class AuthLevel(IntEnum):
     """An API token with the scope `read`."""
     WRITE_TOKEN = auto()
     """An API token with the scope `write`."""
-    DELEGATED = auto()
-    """A session from a link or code that was handed to a coordinator."""
     LINK = auto()
     """A link or a reply that proves possession of one email, without a session."""
     SESSION = auto()

@@ -119,15 +119,12 @@ class CommandContext(Generic[T]):
 
     @property
     def auth_level(self) -> AuthLevel:
-        """How the caller was authenticated. An account that a coordinator issued never exceeds `DELEGATED`.
+        """How the caller was authenticated.
 
         No account is `VERIFIED` while a change of its address can be reversed. Otherwise the holder of a forwarded
         email could move it to their own mailbox, and sign in from there.
         """
         level = self.request.platform_info.auth_level
-        account = self.request.actor
-        if isinstance(account, AccountRef) and account.is_email_account and self.tx.is_account_delegated(account):
-            return min(level, AuthLevel.DELEGATED)
         return AuthLevel.SESSION if level is AuthLevel.VERIFIED and self.email_reversible_until else level
 
     @property
@@ -140,11 +137,11 @@ class CommandContext(Generic[T]):
 
     @property
     def is_coordinator(self) -> bool:
-        """Whether the caller acts as a coordinator. Tokens and delegated sessions never do."""
+        """Whether the caller acts as a coordinator. A token never does."""
         return (
             self.membership_or_none is not None
             and self.membership_or_none.is_coordinator
-            and self.auth_level >= AuthLevel.LINK
+            and self.request.platform_info.auth_level >= AuthLevel.LINK
         )
 
     def for_group(self, caller: CallerInfo) -> CommandContext[T]:

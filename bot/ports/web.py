@@ -34,8 +34,8 @@ class WebServices(Protocol):
     def read_secret(self, tx: Any, key: str) -> str:
         """Return a stored secret, or "" if it is missing or cannot be decrypted."""
 
-    def make_sign_in_url(self, account: AccountRef | None = None) -> str:
-        """Return a personal link to an account's inbox or, without an account, the page for requesting one."""
+    def make_sign_in_url(self) -> str:
+        """Return the URL of the sign-in page."""
 
     def read_email_address(self, tx: Any, account: AccountRef) -> str:
         """Return the address of an email account, or "" if it is missing or cannot be decrypted."""

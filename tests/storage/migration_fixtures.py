@@ -15,7 +15,7 @@ from adapters.console.script import parse_script
 from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.ids import ParticipantNumber, PersonId
 from bot.ports.store import EmailQuota, TrackedEmail
-from storage.account import delegations, email_changes, revocations
+from storage.account import email_changes, revocations
 from storage.db.database import MIGRATIONS_DIR, Database, get_latest_schema_version
 from storage.groups import mailing_lists
 from storage.integrations import webhooks
@@ -85,7 +85,6 @@ async def _add_remaining_rows(world: World) -> None:
     await world.app.store.write(
         lambda tx: sent_emails.spend_email_quota(tx, EmailQuota.REQUESTED_LINKS, world.now, 1, PersonId(1))
     )
-    await world.app.store.write(lambda tx: delegations.add_delegation(tx, reader))
     await world.app.store.write(lambda tx: email_changes.add_email_change(tx, "ch4nge", reader, world.now))
     await world.app.store.write(lambda tx: revocations.revoke_account_links_and_sessions(tx, reader, world.now))
 

@@ -142,9 +142,9 @@ class LinkSigner:
         """
         return f"{self.url}/in/{self.sign(replace(claims, token_id=generate_key()[:6]))}"
 
-    def make_sign_in_url(self, account: AccountRef | None = None) -> str:
-        """Return a personal link to the account's inbox, or the sign-in page's URL if there is no account."""
-        return f"{self.url}/in" if account is None else self.make_personal_url(LinkClaims(account.user))
+    def make_sign_in_url(self) -> str:
+        """Return the URL of the sign-in page."""
+        return f"{self.url}/in"
 
     def read_email_address(self, tx: Any, account: AccountRef) -> str:
         """Return the account's email address, or "" if it is unknown or cannot be decrypted."""

@@ -31,7 +31,7 @@ from commands.community.members.views import reach as reach_views
 from commands.community.members.views.reach import ReachRow
 from commands.governance.disclosures.commands import make_disclose_button
 from storage import disclosures
-from storage.account import delegations, erased_accounts, linking
+from storage.account import erased_accounts, linking
 from storage.account.linking import LinkedAccount
 from storage.account.reach import get_member_reach
 from storage.charters import policies
@@ -165,7 +165,7 @@ def get_email_address(tx: UnitOfWork, web: WebServices | None, member: Member) -
 
 def has_no_email_or_chat_account(tx: UnitOfWork, member: Member) -> bool:
     """Return whether a current member has neither an email address nor a chat account."""
-    return member.ended_at is None and not delegations.list_undelegated_accounts(tx, member.person_id)
+    return member.ended_at is None and not linking.list_accounts(tx, member.person_id)
 
 
 def list_reach_rows(

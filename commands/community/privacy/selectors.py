@@ -12,7 +12,7 @@ from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text, verbatim_text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from storage.account import delegations, erased_accounts
+from storage.account import erased_accounts, linking
 from storage.db.normalize import normalize_name
 from storage.members import memberships, people
 from storage.members.memberships import Member
@@ -66,7 +66,7 @@ def get_member_without_account(ctx: Context, text: str, *, is_key: bool) -> Memb
                 input=text,
             )
         )
-    if delegations.list_undelegated_accounts(tx, member.person_id):
+    if linking.list_accounts(tx, member.person_id):
         raise permission_denied_error(
             Text("{name} has their own account, so only they can erase their data.", name=member.name)
         )

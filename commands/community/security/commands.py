@@ -22,7 +22,6 @@ class SignOutEverywhere(Command):
     title = Text("Sign out everywhere")
     form = FormSpec(title)
     description = Text("Revoke all your sessions, sign-in links and API tokens")
-    min_auth = AuthLevel.DELEGATED
     permission = Permission.ANYONE
     scope = GroupScope.NONE
     example = "/account signout"

@@ -2,7 +2,6 @@
 
 from typing import Annotated
 
-from bot.contracts.auth import AuthLevel
 from bot.domain.charter_values import QuorumRule
 from bot.domain.charters import Charter, CharterOverride
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Page, Permission
@@ -47,7 +46,6 @@ class ShowCharter(Command):
 class ProposeCharter(Command):
     path = "charter propose"
     description = Text("Propose new decision rules")
-    min_auth = AuthLevel.LINK
     long_running = True
     example = Text('/charter propose consent overrides:"min_duration=7 days"')
 

@@ -79,7 +79,6 @@ class RevokeToken(Command):
     aliases = ("token remove", "token delete")
     title = Text("Revoke token")
     description = Text("Revoke an API token")
-    min_auth = AuthLevel.DELEGATED
     permission = Permission.ANYONE
     scope = GroupScope.NONE
     example = Text('/token revoke "Website"')

@@ -4,7 +4,6 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated
 
-from bot.contracts.auth import AuthLevel
 from bot.domain.members import ROLE_ALIASES
 from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, NewMenuItem, Permission
 from bot.framework.params import ChoiceParam, DateTimeParam, EntityParam, IntParam, TextParam
@@ -93,7 +92,6 @@ class WithdrawCandidacy(Command):
     form = FormSpec(title)
     description = Text("Withdraw from an election, or decline a nomination")
     permission = Permission.OBSERVER
-    min_auth = AuthLevel.LINK
     example = "/election withdraw P-1"
     confirm = Confirm(when=ConfirmWhen.BATCH)
 

@@ -9,9 +9,6 @@ ballots, so it makes no ballot certain unless all are alike. A stakeholder thres
 matters who cast a ballot. It is applied to at least five votes at a time, `can_keep_ballot_secret` ensures that no
 single vote is implied, and only the outcome is published.
 
-Its thresholds count only independent votes. A coordinator can make up members and vote through their links, and those
-votes hide nobody from that coordinator.
-
 **A named poll** is shown to members in full. The public sees small stakeholder groups combined. That hides no vote
 in a row that is unanimous, and the ballot says so.
 
@@ -63,7 +60,7 @@ def can_keep_ballot_secret(rules: PollRules) -> bool:
 def has_too_few_secret_votes(rules: PollRules, overall: ResultRow) -> bool:
     """Return whether a secret ballot has a single vote, or so few that its result is neither binding nor anonymous."""
     needed = max(MIN_VOTES_FOR_SECRET_RESULT, min(overall.decision_quorum, MIN_VOTES_FOR_ANONYMITY))
-    return rules.is_secret and overall.voted_count > 0 and overall.independent_vote_count < needed
+    return rules.is_secret and 0 < overall.voted_count < needed
 
 
 def disclose_to_members(result: PollResult, rules: PollRules, *, is_about_office: bool) -> PollResult:
@@ -76,7 +73,7 @@ def disclose_to_members(result: PollResult, rules: PollRules, *, is_about_office
     """
     if not rules.is_secret:
         return result
-    is_anonymous = result.overall_row.independent_vote_count >= MIN_VOTES_FOR_ANONYMITY
+    is_anonymous = result.overall_row.voted_count >= MIN_VOTES_FOR_ANONYMITY
     needs_anonymity = is_about_office or rules.method is VotingMethod.HUM
     # With the totals, the outcome would show how the votes were divided among the stakeholder groups.
     depends_on_groups = rules.stakeholder_threshold is not None and _count_rows_with_votes(result) > 1
@@ -159,8 +156,7 @@ def list_small_groups(sizes: Mapping[KeyT, int]) -> list[KeyT]:
     If they are too small even together, the next group joins them. They could otherwise be derived from the total.
 
     Args:
-        sizes: The number of people in each group who hide one another. Leave out groups that have no figures. A
-            group with figures but a size of zero, whose votes all came through a coordinator's link, is small.
+        sizes: The number of people in each group who hide one another. Leave out groups that have no figures.
     """
     keys = sorted(sizes, key=lambda key: sizes[key])
     small = [key for key in keys if sizes[key] < MIN_VOTES_FOR_ANONYMITY]
@@ -176,7 +172,7 @@ def merge_groups_with_few_votes(rows: Sequence[ResultRow]) -> tuple[tuple[Result
         All rows, and the merged row or None if nothing was withheld.
     """
     with_counts = [row for row in rows if row.voted_count and not row.is_withheld]
-    small = _list_small_rows({row: row.independent_vote_count for row in with_counts})
+    small = _list_small_rows({row: row.voted_count for row in with_counts})
     if not small:
         return tuple(rows), None
     return tuple(_withhold_row(row) if row in small else row for row in rows), _combine_rows(small)
@@ -201,7 +197,6 @@ def _combine_rows(rows: Sequence[ResultRow]) -> ResultRow:
         voted_count=sum(row.voted_count for row in rows),
         totals_by_choice=tuple(totals.items()),
         is_withheld=any(row.is_withheld for row in rows),
-        delegated_count=sum(row.delegated_count for row in rows),
         combined_names=tuple(name for row in rows for name in row.stakeholder_names),
     )
 

@@ -65,10 +65,9 @@ class ReasonSaved:
 
 @frozen
 class SecretVoteCast:
-    """The caller cast a secret vote. If it is final, it can be neither shown nor changed."""
+    """The caller cast a secret vote."""
 
     choice: str
-    is_final: bool = False
 
 
 @frozen

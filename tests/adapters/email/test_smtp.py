@@ -19,6 +19,7 @@ from bot.i18n import verbatim_text
 from storage.engine.outbox import OutboxEntry, OutboxState
 from storage.groups.tables import Account
 from storage.services import outages
+from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group
 from tests.support.web.site import Site, fetch_page_as
 
@@ -144,18 +145,19 @@ async def test_email_has_short_7_bit_lines(site: Site) -> None:
 
     site.mail_server.mailboxes[AMINA_EMAIL] = deliver
     text = "Принять отчёт, IGF 2027, о доступе в сельских районах? Réunion à Genève"
+    await create_group(site.world, name=text)  # It becomes the sender's name.
     email = OutgoingEmail(
         recipient_address=AMINA_EMAIL,
+        related_group_ids=(1,),
         subject=text,
         blocks=(Paragraph(verbatim_text(text)),),
         locale=UserLocale(),
         button_label=verbatim_text(text),
         button_url=f"{site.url}/{'x' * 200}",
-        reply_to=(text, "ana@example.org"),
     )
     await site.email.gateway.send(email, "key")
     (raw,) = received
     assert raw.isascii()
     assert not [line for line in raw.splitlines() if len(line) > 76 and b"boundary=" not in line]
     headers = {name: str(make_header(decode_header(value))) for name, value in message_from_bytes(raw).items()}
-    assert (headers["Subject"], headers["Reply-To"]) == (text, f"{text} <ana@example.org>")
+    assert (headers["Subject"], headers["From"]) == (text, f"{text} <bot@example.org>")

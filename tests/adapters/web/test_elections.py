@@ -11,8 +11,7 @@ from bot.contracts.interactions import Request, RequestSource
 from storage.polls import polls
 from tests.support.samples.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll
-from tests.support.scenarios.new_groups import activate_group
-from tests.support.scenarios.offices import advance_past_poll, cast_ballots, open_nominations, read_refusal
+from tests.support.scenarios.offices import advance_past_poll, cast_ballots, open_nominations
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.scenarios.web_sessions import submit_command
 from tests.support.web.site import Site, get_email_link, get_email_text
@@ -65,30 +64,6 @@ async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> 
     assert "Elected: Hla" in get_email_text(result_emails[KAJA])
     assert "Elected: Hla" in (await site.make_client().get("/harmattan/P-3")).visible_text
     assert "Hla, until Sun 31 Dec 2028" in (await site.make_client().get("/harmattan")).visible_text
-
-
-async def test_delegated_link_is_denied_for_candidates_and_elected_members(site: Site) -> None:
-    ana = await create_web_group(site, is_public=False)
-    await open_draft_poll(site)
-    ben = site.world.get_actor("ben")
-    await ana.send("/member add @ben")
-    await ana.send('/member import "Kaja, , coordinator | Hla" send:yes')
-    for name in ("Kaja", "Hla"):  # The coordinator sees the link only for members without an address.
-        await ana.send(f"/account link who:{name}")
-    await activate_group(site.world)
-    await ana.send("/account link who:Kaja")
-    await ana.send("/account link who:Hla")
-    await ana.send("/member recall by:Hla")
-    attempts = ("/account link who:Hla", f'/member reinvite Hla address:"{HLA}"')
-    for line in attempts:
-        assert "Please wait until the vote has concluded." in await read_refusal(ana, line)
-    await cast_ballots("P-2", "yes", ana, ben)
-    await advance_past_poll(site.world)
-    for line in attempts:
-        assert (
-            "Hla was elected by the members, so their role or term can only be changed by a vote."
-            in await read_refusal(ana, line)
-        )
 
 
 async def test_recently_removed_email_member_can_vote_in_recall(site: Site) -> None:

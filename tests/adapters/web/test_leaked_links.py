@@ -85,9 +85,8 @@ async def test_a_signed_in_reader_uses_up_the_link_and_keeps_the_answer(site: Si
     link = await open_emailed_poll(site)
     thief = site.make_client()
     opened_before = await thief.get(link)
-    for _ in range(2):
-        page = await amina.get(f"{link}?choice=yes")
-        assert page.url == f"{site.url}/harmattan/P-1?choice=yes"
+    first, page = [await amina.get(f"{link}?choice=yes") for _ in range(2)]
+    assert first.url == page.url == f"{site.url}/harmattan/P-1?choice=yes"
     assert "Confirm: Yes" not in (await thief.get(page.url)).visible_text
     for stolen in (opened_before, await thief.get(link)):
         await submit_command(thief, "inbox", stolen, expect="refusal")

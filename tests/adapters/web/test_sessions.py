@@ -11,7 +11,6 @@ from bot.contracts.interactions import Form, Reply
 from bot.framework.payloads import decode_payload, encode_payload
 from bot.ports.store import MAX_INVITATIONS_PER_DAY
 from bot.rendering.plain_text import render_plain_reply
-from storage import audit
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.harness import Actor
 from tests.support.scenarios.invitations import (
@@ -43,10 +42,8 @@ from tests.support.web.api_client import ApiClient
 from tests.support.web.site import Site, WebClient, get_email_link, get_email_text, open_site
 from tests.support.web.site_snapshot import cached_site_setup
 
-DELEGATED = "This action is unavailable because a coordinator could also use the link you signed in with"
 NEEDS_SIGN_IN = "For security, you must sign in again to do this, because links in"
 FINAL = "cannot be viewed or changed"
-NO_OFFICE_VOTE = "You cannot vote in an election or recall through a link from a coordinator, because they could"
 WITHHELD = "A vote has been recorded for you. It is hidden until the poll closes"
 BALLOT_PATHS = ("/harmattan/{}", "/ask/poll.vote?poll={}")
 
@@ -73,15 +70,6 @@ async def make_group(site: Site) -> GroupFixture:
     return GroupFixture(ana, get_email_link(emails[KAJA]))
 
 
-async def make_link_for_kofi(ana: Actor) -> tuple[str, str]:
-    """Return the link and the code that the coordinator is given."""
-    reply = await ana.send('/account link who:"Kofi"')
-    link, code = re.search(r"http\S+/in/\S+", reply.text), re.search(r"phone: ([0-9A-Z-]+)", reply.text)
-    assert link, reply.text
-    assert code
-    return link[0], code[1]
-
-
 async def read_poll(browser: WebClient) -> str:
     """Return the poll's page, after checking that its form preselects nothing that the page does not say."""
     text = (await submit_command(browser, "poll show", poll="P-1")).visible_text
@@ -92,7 +80,7 @@ async def read_poll(browser: WebClient) -> str:
     return text
 
 
-# Links from a coordinator
+# Memberships that a coordinator hands over
 
 
 async def test_link_for_member_with_address_is_sent_only_to_that_address(site: Site) -> None:
@@ -126,92 +114,38 @@ async def test_link_for_member_with_address_is_sent_only_to_that_address(site: S
     assert "Your vote:" not in await read_poll(namesake)
 
 
-@pytest.mark.parametrize("by_code", [False, True])
-async def test_delegated_link_neither_reads_nor_changes_a_secret_vote(site: Site, by_code: bool) -> None:
-    ana = (await make_group(site)).ana
-    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    assert FINAL in (await submit_command(kofi, "poll vote", poll="P-1", choice="no")).visible_text
-
-    link, code = await make_link_for_kofi(ana)
-    assert (await kofi.get("/inbox")).status == 403, "a new link ends the earlier ones"
-    spy = site.make_client() if by_code else await sign_in(site, link)
-    if by_code:
-        await spy.click("Open my inbox", await spy.get("/in"), code=code)
-    text = await read_poll(spy)
-    assert ("Your secret vote has been recorded." in text, "Your vote:" in text) == (True, False)
-    for choice in ("yes", "no", "-"):
-        assert (
-            FINAL in (await submit_command(spy, "poll vote", poll="P-1", choice=choice, expect="refusal")).visible_text
-        )
-    assert (
-        "If you did not cast this vote yourself, please inform"
-        in (await submit_command(spy, "poll vote", poll="P-1", choice="no", expect="refusal")).visible_text
-    )
-    assert (
-        FINAL in (await submit_command(spy, "poll recuse", poll="P-1", confirmed="yes", expect="refusal")).visible_text
-    )
-    for path, values in {
-        "token add": {"name": "Spy"},
-        "privacy erase": {"confirmed": "yes"},
-        "account link": {},
-        "member leave": {"confirmed": "yes"},
-        "member resign": {"confirmed": "yes"},
-        "member role": {"who": "Kofi", "role": "observer"},
-        "election withdraw": {"poll": "P-1"},
-        "member recall": {"who": "ana"},
-        "account email": {},
-    }.items():
-        assert DELEGATED in (await submit_command(spy, path, expect="refusal", **values)).visible_text, path
-    account = await spy.get("/account")
-    assert "Use this address" not in account.text
-    action, form_data = account.get_submission("Sign out everywhere")
-    assert (
-        DELEGATED in (await spy.post(action, {**form_data, "do": "mail", "mail": THIEF}, expect="refusal")).visible_text
-    )
-    assert not site.mail_server.take_emails()
+async def test_coordinator_gets_no_link_for_a_member_without_an_address(site: Site) -> None:
+    refused = await (await make_group(site)).ana.send('/account link who:"Kofi"', expect="refusal")
+    assert ("Kofi has no email address." in refused.text, "/in/" in refused.text) == (True, False)
+    assert not await collect_emails(site)
+    refused = await site.world.get_actor("ana").send("/account link who:ben", expect="refusal")
+    assert "can request a sign-in link there" in refused.text
 
 
-async def test_delegated_code_cannot_link_accounts(site: Site) -> None:
+async def test_a_corrected_address_neither_reads_nor_changes_an_earlier_secret_vote(site: Site) -> None:
+    """Kaja votes through an old link, although her mailbox has refused the email about this poll."""
     group = await make_group(site)
-    _, code = await make_link_for_kofi(group.ana)
-    refused = await site.world.get_actor("sock").send_dm(f'/account link "{code}" confirm:yes', expect="refusal")
-    assert "This is a sign-in code from a coordinator, so it cannot be used to link accounts." in refused.text
-
-
-@pytest.mark.parametrize(
-    "line",
-    [
-        f'/member reinvite "Kofi" address:"{THIEF}"',
-        f'/member import "Kofi <{THIEF}>, civil society" send:yes',
-    ],
-)
-async def test_an_attached_address_neither_reads_nor_changes_an_earlier_secret_vote(site: Site, line: str) -> None:
-    ana = (await make_group(site)).ana
-    link, _ = await make_link_for_kofi(ana)
-    kofi = await sign_in(site, link)
-    await submit_command(kofi, "poll vote", poll="P-1", choice="no")
-    await ana.send(line)
+    ana = group.ana
+    await ana.send('/poll cancel P-1 "Too early" confirmed:yes')
+    site.mail_server.rejected_addresses.add(KAJA)
+    await ana.send('/poll open "Dismiss the editor?" votes:secret closes:"in 20 days"')
+    await site.world.advance(days=2)
+    await submit_command(await sign_in(site, group.invitation), "poll vote", poll="P-2", choice="no")
+    await ana.send(f'/member reinvite "Kaja" address:"{THIEF}"')
     mailbox = await sign_in(site, await request_link(site, THIEF))
-    assert "Your vote:" not in await read_poll(mailbox)
-    assert (
-        FINAL in (await submit_command(mailbox, "poll vote", poll="P-1", choice="yes", expect="refusal")).visible_text
-    )
-    assert [(await kofi.get(path)).status for path in (link, "/inbox")] == [403, 403]
-
-    await ana.send('/poll open "Later?" votes:secret')
-    await submit_command(mailbox, "poll vote", poll="P-2", choice="yes")
-    assert "Your vote: Yes" in (await submit_command(mailbox, "poll show", poll="P-2")).visible_text
-    assert "Your vote:" not in await read_poll(mailbox)
+    assert "Your vote:" not in (await mailbox.get("/harmattan/P-2")).visible_text
+    for path, values in (
+        ("poll vote", {"choice": "yes"}),
+        ("poll vote", {"choice": "-"}),
+        ("poll recuse", {"confirmed": "yes"}),
+    ):
+        assert FINAL in (await submit_command(mailbox, path, poll="P-2", expect="refusal", **values)).visible_text
 
 
-async def test_coordinator_cannot_use_delegated_access_in_own_recall(site: Site) -> None:
+async def test_coordinator_cannot_attach_an_address_to_vote_in_own_recall(site: Site) -> None:
     ana = (await make_group(site)).ana
-    as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await submit_command(as_kofi, "poll vote", poll="P-1", choice="no")
     await activate_group(site.world)
     await site.world.get_actor("ben").send("/member recall @ana")
-    refused = await submit_command(as_kofi, "poll vote", poll="P-2", choice="no", expect="refusal")
-    assert NO_OFFICE_VOTE in refused.visible_text
     assert (
         "Please wait until the vote has concluded"
         in (await ana.send(f'/member reinvite "Kaja" address:"{THIEF}"', expect="refusal")).text
@@ -225,9 +159,8 @@ async def test_coordinator_cannot_use_delegated_access_in_own_recall(site: Site)
 
 
 @pytest.mark.parametrize("is_election", [False, True])
-async def test_delegated_link_cannot_vote_in_election_or_recall(site: Site, is_election: bool) -> None:
+async def test_member_without_account_is_not_on_the_roll_of_an_office(site: Site, is_election: bool) -> None:
     ana, ben = (await make_group(site)).ana, site.world.get_actor("ben")
-    as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
     await ana.send('/member role "Kofi" facilitator')
     await site.world.advance(days=15)
     if is_election:
@@ -235,19 +168,12 @@ async def test_delegated_link_cannot_vote_in_election_or_recall(site: Site, is_e
         await advance_past_poll(site.world)
     else:
         await ben.send("/member recall by:@ben")
-    poll = "P-3" if is_election else "P-2"
-    assert await list_roll(site.world, poll) == {"ana", "ben", "Kaja"}, "nor does it raise the quorum"
-    assert (
-        NO_OFFICE_VOTE
-        in (await submit_command(as_kofi, "poll vote", poll=poll, choice="yes", expect="refusal")).visible_text
-    )
-    assert "own email address or chat account" in (await as_kofi.get(f"/harmattan/{poll}")).visible_text
+    assert await list_roll(site.world, "P-3" if is_election else "P-2") == {"ana", "ben", "Kaja"}
 
 
 @pytest.mark.parametrize(("days", "votes"), [(13, False), (14, True)])
 async def test_attached_address_can_vote_in_recall_after_14_days(site: Site, days: int, votes: bool) -> None:
     ana = (await make_group(site)).ana
-    await make_link_for_kofi(ana)
     await site.world.advance(days=15)
     await ana.send(f'/member reinvite "Kofi" address:"{THIEF}"')
     await site.world.advance(days=days)
@@ -255,17 +181,8 @@ async def test_attached_address_can_vote_in_recall_after_14_days(site: Site, day
     assert ("Kofi" in await list_roll(site.world, "P-2")) is votes
 
 
-async def test_audit_log_records_who_created_a_link(site: Site) -> None:
-    await make_link_for_kofi((await make_group(site)).ana)
-    entries = await site.world.read_db(lambda tx: list(audit.iter_entries(tx, 1, 0)))
-    assert [entry.actor_number for entry in entries if entry.kind == "member.link_issued"] == [1]
-    assert "Kofi" in (await site.world.get_actor("ben").send("/audit show")).text
-
-
-async def take_over(site: Site, ana: Actor, method: str) -> WebClient:
+async def take_over(site: Site, ana: Actor) -> WebClient:
     """Return a session as Kofi that the coordinator holds."""
-    if method == "link":
-        return await sign_in(site, (await make_link_for_kofi(ana))[0])
     await ana.send(f'/member reinvite "Kofi" address:"{THIEF}"')
     await submit_command(
         await sign_in(site, get_email_link((await collect_emails(site))[THIEF])),
@@ -275,14 +192,12 @@ async def take_over(site: Site, ana: Actor, method: str) -> WebClient:
     return await sign_in(site, await request_link(site, THIEF))
 
 
-@pytest.mark.parametrize("method", ["link", "address"])
-async def test_coordinator_cannot_read_named_vote_before_poll_closes(site: Site, method: str) -> None:
+async def test_coordinator_cannot_read_named_vote_before_poll_closes(site: Site) -> None:
     ana = (await make_group(site)).ana
     await ana.send('/poll open "Publish?" closes:"in 9 days"')
-    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await submit_command(kofi, "poll vote", poll="P-2", choice="no", reason="Zebras")
+    await ana.send('/vote P-2 no for:Kofi reason:"Zebras"')
 
-    spy = await take_over(site, ana, method)
+    spy = await take_over(site, ana)
     assert WITHHELD in (await spy.get("/harmattan/P-2")).visible_text
     pages = [await spy.get(path.format("P-2")) for path in BALLOT_PATHS]
     pages.append(await submit_command(spy, "poll show", poll="P-2"))
@@ -303,50 +218,32 @@ async def read_export(browser: WebClient) -> str:
     return " ".join(page.visible_text for page in pages)
 
 
-@pytest.mark.parametrize("method", ["link", "address"])
-async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site, method: str) -> None:
+async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site) -> None:
     ana = (await make_group(site)).ana
     for question in ("Publish?", "Translate?"):
         await ana.send(f'/poll open "{question}" closes:"in 9 days"')
-    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
     for poll in ("P-2", "P-3"):
-        await submit_command(kofi, "poll vote", poll=poll, choice="no", reason="Zebras")
-    holder = await take_over(site, ana, method)
+        await ana.send(f'/vote {poll} no for:Kofi reason:"Zebras"')
+    holder = await take_over(site, ana)
     replaced = (await submit_command(holder, "poll vote", poll="P-3", choice="yes")).visible_text
     assert not re.search(r"Zebras|(?<!Yes/)\bno\b", replaced)
-    assert ("Your vote: Yes" in (await holder.get("/harmattan/P-3")).visible_text) is (method == "address")
+    assert "Your vote: Yes" in (await holder.get("/harmattan/P-3")).visible_text
     await site.world.advance(days=10)
-    assert "Kofi no: “Zebras”" in await read_reply(ana, "/poll show P-2 section:votes")
+    assert "Zebras" in await read_reply(ana, "/poll show P-2 section:votes")
     assert "Kofi yes" in await read_reply(ana, "/poll show P-3 section:votes")
 
 
-async def test_delegated_link_shows_vote_that_is_visible_to_all_members(site: Site) -> None:
+async def test_attached_address_shows_vote_that_is_visible_to_all_members(site: Site) -> None:
     ana = (await make_group(site)).ana
     await ana.send('/charter propose majority overrides:"visibility=open"')
     await ana.send('/poll open "Publish?"')
-    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await submit_command(kofi, "poll vote", poll="P-2", choice="no")
-    assert "Your vote: No" in (await (await take_over(site, ana, "link")).get("/harmattan/P-2")).visible_text
-
-
-async def test_delegated_session_has_no_coordinator_permissions(site: Site) -> None:
-    ana = (await make_group(site)).ana
-    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await ana.send('/member role "Kofi" coordinator')
-    assert (
-        DELEGATED
-        in (await submit_command(kofi, "member role", who="ben", role="coordinator", expect="refusal")).visible_text
-    )
-    assert (
-        "Only a coordinator"
-        in (await submit_command(kofi, "member away", who="ben", until="friday", expect="refusal")).visible_text
-    )
+    await ana.send("/vote P-2 no for:Kofi")
+    assert "Your vote: No" in (await (await take_over(site, ana)).get("/harmattan/P-2")).visible_text
 
 
 @pytest.mark.parametrize("has_left", [False, True])
 async def test_a_coordinator_erases_a_member_who_has_no_account(site: Site, has_left: bool) -> None:
     ana = (await make_group(site)).ana
-    link, _ = await make_link_for_kofi(ana)
     if has_left:
         await ana.send('/member remove "Kofi" reason:"Moved away"')
     await site.world.get_actor("ben").send('/privacy anonymise "Kofi" confirmed:yes', expect="refusal")
@@ -354,7 +251,6 @@ async def test_a_coordinator_erases_a_member_who_has_no_account(site: Site, has_
     assert "has been erased" in (await ana.click("Erase data")).text
     record = (await ana.send("/audit show")).text
     assert ("Personal data erased by a coordinator" in record, "Kofi" in record) == (True, False)
-    assert (await site.make_client().get(link)).status == 403
 
 
 # Who sees a secret vote

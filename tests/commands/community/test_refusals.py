@@ -14,7 +14,7 @@ from tests.support.scenarios.refusals import assert_refused
 async def test_member_cannot_create_a_sign_in_link_for_another(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/member import "Kofi, civil society"')
-    await assert_refused(ben, "/account link who:Kofi", "Only a coordinator can create a sign-in link")
+    await assert_refused(ben, "/account link who:Kofi", "Only a coordinator can send a sign-in link")
 
 
 async def test_outsider_is_told_which_platform_role_they_lack(world: World) -> None:

@@ -1,4 +1,4 @@
-"""Linking and unlinking accounts, and issuing sign-in links."""
+"""Linking and unlinking accounts, and emailing sign-in links."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ router = CommandRouter()
 
 @router.command()
 def link_account(ctx: Context, command: LinkAccount) -> Reply:
-    """Issue or redeem a link code, redirect private messages, or get another member a sign-in link."""
+    """Issue or redeem a link code, redirect private messages, or email another member a sign-in link."""
     if command.who is not None and not command.code:
-        return _issue_member_link(ctx, command.who)
+        return _email_sign_in_link(ctx, command.who)
     # A linked account outlasts "Sign out everywhere", so the holder of a forwarded email must not add one.
     require_auth_level(ctx, AuthLevel.VERIFIED)
     if command.code:
@@ -47,11 +47,11 @@ def _issue_code(ctx: Context) -> Reply:
     return views.render_link_code(code, accounts, ctx.web_links.make_sign_in_url() if ctx.web_links else "")
 
 
-def _issue_member_link(ctx: Context, person_ref: PersonRef) -> Reply:
-    """Get a member a sign-in link. The coordinator sees it only if the member has no account of their own."""
+def _email_sign_in_link(ctx: Context, person_ref: PersonRef) -> Reply:
+    """Email a member a sign-in link, or their invitation if they have not accepted it."""
     group = ctx.group_or_none
     if group is None or not ctx.is_coordinator:
-        raise permission_denied_error(Text("Only a coordinator can create a sign-in link for someone else."))
+        raise permission_denied_error(Text("Only a coordinator can send a sign-in link to someone else."))
     if ctx.web_links is None:
         raise CommandError(Text("This Convenor server has no public URL yet. Ask its administrator to set one."))
     member = selectors.find_latest_membership(ctx, person_ref)
@@ -59,13 +59,10 @@ def _issue_member_link(ctx: Context, person_ref: PersonRef) -> Reply:
         raise not_found_error(Text("{name} is not a member of {group}.", name=person_ref.name, group=group.name))
     if member.invitation_status:
         return invitation_views.render_invitation_resent(member, invitations.resend_invitation(ctx, member), ctx.now)
-    account = linked_accounts.grant_sign_in(ctx, ctx.web_links, member)
-    if account is None:
-        return Reply.from_text(
-            Text("A sign-in link is being emailed to {name}. No one else will receive it.", name=member.name)
-        )
-    code = linked_accounts.create_link_code(ctx, member.person_id, account)
-    return views.render_member_sign_in_link(member.name, ctx.web_links.make_sign_in_url(account), code)
+    linked_accounts.email_sign_in_link(ctx, ctx.web_links, member)
+    return Reply.from_text(
+        Text("A sign-in link is being emailed to {name}. No one else will receive it.", name=member.name)
+    )
 
 
 def _redeem_code(ctx: Context, command: LinkAccount) -> Reply:

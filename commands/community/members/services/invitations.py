@@ -91,8 +91,8 @@ def find_person_id_by_email(ctx: Context, address: str) -> PersonId | None:
 def invite_address_to_existing_membership(ctx: Context, member: Member, address: str, language: str = "") -> None:
     """Invite an address to a membership that has none, or whose invitation is not accepted yet.
 
-    The membership passes to the person who reads that mailbox. Links from coordinators end, and earlier votes that
-    the coordinator cannot read stay hidden.
+    The membership passes to the person who reads that mailbox. Earlier votes that the coordinator cannot read stay
+    hidden.
 
     Raises:
         CommandError: The address belongs to another member, or the membership is protected.

@@ -12,24 +12,20 @@ from functools import partial
 from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.auth import LINK_CODE_LIFETIME_MINUTES, SIGN_IN_LINK_MESSAGE_KIND
 from bot.domain.members import GroupStatus
-from bot.errors import CommandError, permission_denied_error
+from bot.errors import CommandError
 from bot.framework.calls import button_for, by_number
 from bot.i18n import Code, Text, join_and
 from bot.ids import PersonId
 from bot.ports.store import Draft
 from bot.ports.web import WebServices
 from commands.common.context import Context
-from commands.common.offices import office_guards
 from commands.community.members import domain, selectors
 from commands.community.members.commands import LinkAccount, ReinviteMember
 from commands.community.members.notifications.private_messages import ACCOUNT_LINKED_MESSAGE
-from commands.community.members.services import records
 from commands.community.members.views.linked_accounts import format_account
-from storage.account import delegations, delivery_log, erased_accounts, linking, notifications
+from storage.account import delivery_log, erased_accounts, linking, notifications
 from storage.account.linking import LinkCode, LinkedAccount
-from storage.audit_kinds import MemberAudit
 from storage.engine import outbox
-from storage.groups import groups
 from storage.members import memberships, people
 from storage.members.memberships import Member
 from storage.rotation import rotations
@@ -43,14 +39,11 @@ def link_caller(
     """Link the caller's account to the owner of a code, and return the account that gets their private messages."""
     tx = ctx.tx
     account = ctx.account
-    is_delegated = delegations.is_delegated(tx, link_code.account)
     previous_name = name if caller_id is None else people.get_person_name(tx, caller_id)
     for duplicate in duplicates:
         memberships.end_membership(tx, duplicate.membership_id, ctx.now)
     merging.link_account(tx, link_code.person_id, link_code.account, caller_id, account, previous_name, ctx.now)
     rotations.schedule_replanning_for_person(tx, link_code.person_id, ctx.now)
-    if is_delegated:
-        delegations.add_delegation(tx, account)
     delivery_log.schedule_notification_planning(tx, link_code.person_id, ctx.now)
     linking.reset_failed_attempts(tx, account)
     accounts = linking.list_accounts(tx, link_code.person_id)
@@ -84,7 +77,7 @@ def verify_link_code(ctx: Context, code: str) -> tuple[LinkCode | None, PersonId
     """Return a valid link code and the caller's person id, if any. A wrong code is counted, and returned as None.
 
     Raises:
-        CommandError: The account is locked out, or the code is only for signing in.
+        CommandError: The account is locked out.
     """
     tx = ctx.tx
     account = ctx.account
@@ -102,13 +95,6 @@ def verify_link_code(ctx: Context, code: str) -> tuple[LinkCode | None, PersonId
     link_code, caller_id = _lock_people(ctx, domain.hash_link_code(code))
     if link_code is None:
         linking.set_failed_attempts(tx, account, failed_attempts + 1, ctx.now)
-    elif delegations.is_delegated(tx, link_code.account) and (caller_id is not None or not account.is_email_account):
-        text = Text(
-            "This is a sign-in code from a coordinator, so it cannot be used to link accounts. Use it to"
-            " sign in at {address}",
-            address=ctx.web_links.make_sign_in_url() if ctx.web_links else "",
-        )
-        raise permission_denied_error(text)
     return link_code, caller_id
 
 
@@ -210,42 +196,19 @@ def redirect_messages(ctx: Context) -> None:
     delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
 
 
-def grant_sign_in(ctx: Context, web: WebServices, member: Member) -> AccountRef | None:
-    """Return a new delegated account for a member who has none. Email anybody else a sign-in link, and return None."""
+def email_sign_in_link(ctx: Context, web: WebServices, member: Member) -> None:
+    """Send a sign-in link to a member's own address, at most once a day.
+
+    Raises:
+        CommandError: The member has no address that can be emailed, uses a chat, or was sent a link today.
+    """
     tx = ctx.tx
     merging.lock_people(tx, member.person_id)
-    if own_accounts := delegations.list_undelegated_accounts(tx, member.person_id):
-        _email_link(ctx, web, member, own_accounts)
-        return None
-    if len(groups.list_joined_groups(tx, member.person_id)) > 1:
-        text = Text(
-            "You cannot create a sign-in link for {name}, because it would also give access to their"
-            " other groups. Add their email address instead.",
-            name=member.name,
-        )
-        raise CommandError(
-            text,
-            buttons=(
-                button_for(
-                    Text("Add email address"),
-                    partial(ReinviteMember, who=by_number(member.participant_number)),
-                    member.group_id,
-                    open_form=True,
-                ),
-            ),
-        )
-    # With the link, the caller could act in their name.
-    office_guards.require_can_reassign_membership(ctx, member)
-    delegations.revoke_delegations(tx, member.person_id, ctx.now)
-    account = people.add_account(tx, member.person_id, AccountRef.from_email_account_key(ctx.generate_key()))
-    delegations.add_delegation(tx, account)
-    records.log_member_event(ctx, MemberAudit.LINK_ISSUED, member.participant_number)
-    return account
-
-
-def _email_link(ctx: Context, web: WebServices, member: Member, accounts: Sequence[AccountRef]) -> None:
-    """Send a sign-in link to the member's own address, at most once a day."""
-    tx = ctx.tx
+    accounts = linking.list_accounts(tx, member.person_id)
+    if not accounts:
+        reinvite = partial(ReinviteMember, who=by_number(member.participant_number))
+        add_address = button_for(Text("Add email address"), reinvite, member.group_id, open_form=True)
+        raise CommandError(Text("{name} has no email address.", name=member.name), buttons=(add_address,))
     if chats := [account.platform.capitalize() for account in accounts if not account.is_email_account]:
         raise CommandError(
             Text("{name} uses {chat} and can request a sign-in link there.", name=member.name, chat=chats[0])

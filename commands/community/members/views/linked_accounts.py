@@ -8,7 +8,7 @@ from functools import partial
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, ButtonRow, ButtonStyle, FieldList, Heading, Paragraph, Quote
-from bot.contracts.auth import LINK_CODE_LIFETIME_MINUTES, SIGN_IN_LINK_LIFETIME
+from bot.contracts.auth import LINK_CODE_LIFETIME_MINUTES
 from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
@@ -92,36 +92,6 @@ def render_link_code_page(code: str) -> Reply:
         ),
         blocks_for_repeated_request=(_ALREADY_SHOWN,),
     )
-
-
-def render_member_sign_in_link(name: str, link: str, code: str) -> Reply:
-    """Render a sign-in link and code that a coordinator passes on to a member. They are shown only once."""
-    warning = Text(
-        "Send this link only to {name}. It is valid for {days} days.",
-        days=SIGN_IN_LINK_LIFETIME.days,
-        name=name,
-    )
-    sentences = (
-        Text(
-            "Alternatively, give {name} this code by phone: {code}. It is valid for {minutes} minutes.",
-            name=name,
-            code=Code(code),
-            minutes=LINK_CODE_LIFETIME_MINUTES,
-        ),
-        Text(
-            "Earlier sign-in links for {name} are no longer valid. A secret ballot cast through this link"
-            " cannot be viewed or changed afterwards.",
-            name=name,
-        ),
-        Text("To vote in elections and recalls, {name} needs an email address or a chat account.", name=name),
-    )
-    already_shown = Text("This link cannot be shown again. If you have lost it, create a new one.")
-    blocks: tuple[Block, ...] = (
-        Paragraph(warning),
-        Quote(verbatim_text(link), is_copyable=True),
-        *map(Paragraph, sentences),
-    )
-    return Reply(blocks, blocks_for_repeated_request=(Paragraph(already_shown),))
 
 
 AccountWithNameAndGroups = tuple[AccountRef, str, Sequence[str]]

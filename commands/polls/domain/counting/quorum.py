@@ -7,8 +7,7 @@ quorum.
 
 from __future__ import annotations
 
-from collections import Counter
-from dataclasses import field, replace
+from dataclasses import replace
 from fractions import Fraction
 from math import isqrt
 from typing import Final
@@ -32,11 +31,6 @@ class QuorumExclusions:
     """The number of votes cast by new members or entered by a facilitator on someone's behalf."""
     has_proposer_voted: bool = False
     """Whether the proposer has voted, in which case at least one other vote is needed."""
-    delegated_counts: Counter[str] = field(default_factory=Counter)
-    """The number of secret votes that a coordinator could have cast, by stakeholder group.
-
-    They count towards every quorum except the minimum that keeps a ballot secret.
-    """
 
 
 NO_QUORUM_EXCLUSIONS: Final = QuorumExclusions()

@@ -39,19 +39,11 @@ def make_overall_row(
     total = sum_roll_sizes(roll)
     row = _make_row(rules, options, None, total, rules.count_result_quorum(total), counts)
     decision_quorum = calculate_effective_quorum(rules.decision_quorum, total.eligible_count, exclusions)
-    return replace(
-        row,
-        decision_quorum=decision_quorum,
-        delegated_count=exclusions.delegated_counts.total(),
-    )
+    return replace(row, decision_quorum=decision_quorum)
 
 
 def make_stakeholder_rows(
-    rules: PollRules,
-    options: Sequence[str],
-    roll: Sequence[RollSize],
-    counts: Sequence[BallotCount],
-    exclusions: QuorumExclusions,
+    rules: PollRules, options: Sequence[str], roll: Sequence[RollSize], counts: Sequence[BallotCount]
 ) -> tuple[ResultRow, ...]:
     """Add up the ballots of each stakeholder group. No group quorum applies to voters without a group.
 
@@ -75,12 +67,7 @@ def make_stakeholder_rows(
         )
         if group_row.voted_count > group_row.eligible_count:
             raise ValueError(f"more votes than seats: {group_row}")
-        group_rows.append(
-            replace(
-                group_row,
-                delegated_count=exclusions.delegated_counts[size.stakeholder_name],
-            )
-        )
+        group_rows.append(group_row)
     return tuple(group_rows)
 
 

@@ -66,7 +66,7 @@ def count_poll(
     """
     ballot_counts = tuple(counts)
     overall = totals.make_overall_row(rules, options, roll, ballot_counts, exclusions)
-    group_rows = totals.make_stakeholder_rows(rules, options, roll, ballot_counts, exclusions)
+    group_rows = totals.make_stakeholder_rows(rules, options, roll, ballot_counts)
     if unnotified is not None:
         overall = add_reach(overall, unnotified, is_secret=rules.is_secret)
         group_rows = tuple(add_reach(row, unnotified, is_secret=rules.is_secret) for row in group_rows)

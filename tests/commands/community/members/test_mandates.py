@@ -58,10 +58,9 @@ async def test_no_command_changes_an_elected_members_office(
         "/member add @gus until:2035-12-31",
         '/member remove @gus "Coup"',
         '/member remove @gus @ben "Coup" confirmed:yes',
-        "/account link who:@gus",
     ):
         error_text = await read_refusal(ana, line)
-        assert "Propose replacement" in error_text or "link" in line, line
+        assert "Propose replacement" in error_text, line
     await ana.send('/member import "@gus, , member, , , 2035" send:yes skip:yes')
     assert "No terms of office have expired." in await read_refusal(ana, "/election expire")
     assert await list_positions(world) == before

@@ -16,7 +16,6 @@ from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.results import BallotCount, PollResult
 from bot.domain.polls.thresholds import MAJORITY, Threshold
 from bot.domain.polls.verdict import ResultReason
-from commands.polls.domain.counting.quorum import NO_QUORUM_EXCLUSIONS
 from commands.polls.domain.counting.silence import UnnotifiedVoter, list_silent_groups, withhold_decision
 from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.domain.disclosure import (
@@ -147,14 +146,6 @@ def test_groups_with_few_secret_votes_face_the_threshold_together() -> None:
     blocked = publish_result(SECRET_BALANCED, roll, make_counts(civil={YES: 8}, private={YES: 2}, youth={NO: 3}))
     assert outvoted.has_passed
     assert blocked.verdict.reason is ResultReason.INSUFFICIENT_SUPPORT
-
-
-def test_group_that_votes_only_through_links_does_not_face_the_threshold_alone() -> None:
-    """The link may belong to a real person, whose vote the outcome would otherwise give away."""
-    through_link = replace(NO_QUORUM_EXCLUSIONS, delegated_counts=Counter(youth=1))
-    roll = make_roll(civil=5, government=6, youth=1)
-    votes = make_counts(civil={YES: 5}, government={YES: 6}, youth={NO: 1})
-    assert count_poll(SECRET_BALANCED, (), roll, votes, exclusions=through_link).has_passed
 
 
 def test_secret_rejection_does_not_say_which_requirement_failed() -> None:
