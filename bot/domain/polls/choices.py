@@ -3,7 +3,6 @@
 | Stored choice | Value |
 |---|---|
 | `yes` `no` `abstain` `agree` `stand-aside` `object` `live` | `FixedChoice` |
-| `step-3` `fist-4` | `FixedChoice`, with a step on a scale |
 | `#2` `#1|#3` | `Selection` |
 | `#2>#1=#3` | `Ranking` |
 | `#1=5|#3=2` `none` | `Ratings` |
@@ -64,12 +63,6 @@ class FixedChoice:
     """A choice that the voting method supplies, such as yes or an abstention."""
 
     key: str
-
-    @property
-    def step(self) -> int | None:
-        """The level of agreement or the number of fingers, or None if the choice is not on a scale."""
-        scale, _, step = self.key.partition("-")
-        return int(step) if scale in ("step", "fist") else None
 
     def __str__(self) -> str:
         return self.key

@@ -19,15 +19,7 @@ ANSWER: Final = "answer"
 CAN_LIVE_WITH: Final = "live"
 """The rough consensus response "I can live with it" (RFC 7282, section 2)."""
 
-AGREEMENT_GRADIENT_STEPS: Final = tuple(f"step-{step}" for step in range(1, 9))
-"""Sam Kaner's gradients of agreement, from whole-hearted endorsement to veto."""
-GRADIENT_VETO: Final = AGREEMENT_GRADIENT_STEPS[-1]
-FIST_TO_FIVE_STEPS: Final = tuple(f"fist-{fingers}" for fingers in range(6))
-"""The fist-to-five scale, from no fingers to five."""
-BLOCKING_FIST_TO_FIVE_STEPS: Final = FIST_TO_FIVE_STEPS[:3]
-"""Fewer than three fingers."""
-
-NEUTRAL_CHOICES: Final = frozenset({ABSTAIN, STAND_ASIDE, AGREEMENT_GRADIENT_STEPS[3]})
+NEUTRAL_CHOICES: Final = frozenset({ABSTAIN, STAND_ASIDE})
 """The choices that count as participation but take no side."""
 
 
@@ -44,10 +36,6 @@ class VotingMethod(StrEnum):
     """Only an input. It stands for the method by which the group's rules find consensus."""
     CONSENT = "consent"
     """Agree, stand aside or object. One open objection blocks the proposal (Sociocracy 3.0)."""
-    GRADIENTS = "gradients"
-    """Kaner's eight gradients of agreement. A veto blocks the proposal."""
-    FIST_TO_FIVE = "fist"
-    """Each voter shows up to five fingers. The proposal passes if everyone shows at least three."""
     LAZY_CONSENSUS = "lazy-consensus"
     """Silence gives assent, so the proposal passes unless someone objects (Apache voting process)."""
     CONSENSUS_CALL = "call-for-consensus"
@@ -125,8 +113,8 @@ class MethodTraits:
     choices_in_favor: tuple[str, ...] = ()
     """The choices that count towards a threshold."""
     choices_against: tuple[str, ...] = ()
-    blocking_choices: tuple[str, ...] = ()
-    """The choices of which a single vote blocks the proposal."""
+    is_blocked_by_objection: bool = False
+    """Whether a single open objection blocks the proposal."""
     secrecy: SecrecyPolicy = SecrecyPolicy.OPTIONAL
     silence_is_assent: bool = False
     """Whether not voting counts as agreement."""
@@ -141,8 +129,6 @@ _METHODS_WITH_THRESHOLD: Final = frozenset(
         VotingMethod.APPROVAL,
         VotingMethod.CONSENSUS,
         VotingMethod.CONSENT,
-        VotingMethod.GRADIENTS,
-        VotingMethod.FIST_TO_FIVE,
         VotingMethod.LAZY_CONSENSUS,
         VotingMethod.CONSENSUS_CALL,
     }
@@ -152,7 +138,7 @@ _CONSENT_TRAITS: Final = MethodTraits(
     fixed_choices=(AGREE, STAND_ASIDE, OBJECT),
     choices_in_favor=(AGREE,),
     choices_against=(OBJECT,),
-    blocking_choices=(OBJECT,),
+    is_blocked_by_objection=True,
     secrecy=SecrecyPolicy.NEVER,
 )
 _CALL_TRAITS: Final = replace(_CONSENT_TRAITS, fixed_choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True)
@@ -163,18 +149,6 @@ _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
     VotingMethod.APPROVAL: MethodTraits(BallotType.MULTIPLE_OPTIONS),
     VotingMethod.CONSENSUS: _CALL_TRAITS,
     VotingMethod.CONSENT: _CONSENT_TRAITS,
-    VotingMethod.GRADIENTS: MethodTraits(
-        fixed_choices=AGREEMENT_GRADIENT_STEPS,
-        choices_in_favor=(*AGREEMENT_GRADIENT_STEPS[:3], AGREEMENT_GRADIENT_STEPS[5]),
-        blocking_choices=(GRADIENT_VETO,),
-        secrecy=SecrecyPolicy.NEVER,
-    ),
-    VotingMethod.FIST_TO_FIVE: MethodTraits(
-        fixed_choices=(*FIST_TO_FIVE_STEPS, ABSTAIN),
-        choices_in_favor=FIST_TO_FIVE_STEPS[3:],
-        blocking_choices=BLOCKING_FIST_TO_FIVE_STEPS,
-        secrecy=SecrecyPolicy.NEVER,
-    ),
     VotingMethod.LAZY_CONSENSUS: _CALL_TRAITS,
     VotingMethod.CONSENSUS_CALL: _CALL_TRAITS,
     VotingMethod.ROUGH_CONSENSUS: MethodTraits(

@@ -29,8 +29,6 @@ class ResultReason(StrEnum):
     """Nobody's objection is open, but too few voters were notified for their silence to decide."""
     OBJECTED = "objected"
     """`in_favor_count` agreed, but `blocking_count` objections are open."""
-    BLOCKED = "blocked"
-    """`blocking_count` voters chose a blocking step of the scale."""
     GROUPS_AGAINST = "groups_against"
     """The stakeholder groups in `failing_group_names` missed the threshold, out of `tested_group_count`."""
     BELOW_THRESHOLD = "below_threshold"
@@ -89,7 +87,7 @@ class Verdict:
     eligible_count: int
     """The number of eligible voters."""
     in_favor_count: int
-    """The votes in favour: yes, agree, or a supporting step of a scale."""
+    """The votes in favour: yes, agree, or "I can live with it"."""
     against_count: int
     """The votes that take a side and are not in favour."""
     abstention_count: int

@@ -16,9 +16,7 @@ from bot.domain.polls.choices import Ranking, Selection, list_option_keys, parse
 from bot.domain.polls.methods import (
     ABSTAIN,
     AGREE,
-    AGREEMENT_GRADIENT_STEPS,
     CAN_LIVE_WITH,
-    FIST_TO_FIVE_STEPS,
     NO,
     OBJECT,
     YES,
@@ -40,9 +38,7 @@ from commands.polls.domain.options import (
 from commands.polls.domain.scores import parse_ratings, require_within_budget
 
 _MAX_VOTE_WORDS: Final = 40
-_DISPLAY_NAMES: Final = {CAN_LIVE_WITH: "i can live with it"} | {
-    step: step.rpartition("-")[2] for step in (*AGREEMENT_GRADIENT_STEPS, *FIST_TO_FIVE_STEPS)
-}
+_DISPLAY_NAMES: Final = {CAN_LIVE_WITH: "i can live with it"}
 """Ballot labels of the choices that are stored under a different name."""
 _SUPPORT_PHRASES: Final = ("+1", "support", "i support", "i agree", "agreed", "in favour", "in favor")
 """Further ways to agree in a poll that asks for objections."""
@@ -93,7 +89,7 @@ def _parse_by_ballot_type(rules: PollRules, options: Sequence[str], text: str) -
     method = rules.method
     match method.traits.ballot_type:
         case BallotType.FIXED_CHOICE:
-            return _parse_fixed_choice(method, text, options)
+            return _parse_fixed_choice(method, text)
         case BallotType.SINGLE_OPTION if "|" in text:
             raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, list_option_keys_with_abstain(options))
         case BallotType.SINGLE_OPTION:
@@ -123,13 +119,11 @@ def _parse_uncontested(options: Sequence[str], text: str) -> str:
     return _parse_approvals(options, text)
 
 
-def _parse_fixed_choice(method: VotingMethod, text: str, labels: Sequence[str]) -> str:
-    """Parse one of the method's fixed choices. `labels` are the poll's own names for the gradients, if any."""
+def _parse_fixed_choice(method: VotingMethod, text: str) -> str:
+    """Parse one of the method's fixed choices."""
     choices = method.traits.fixed_choices
     if text in choices:
         return text
-    if method is VotingMethod.GRADIENTS and (matches := list_matching_option_keys(labels, text)):
-        return choices[parse_option_key(matches[0])]
     for choice in choices:
         if normalize_without_emoji_or_punctuation(text) == _DISPLAY_NAMES.get(choice) or matches_fixed_choice(
             text, choice

@@ -42,8 +42,6 @@ METHOD_LABELS: Final = {
     VotingMethod.CONSENSUS_CALL: Text("Call for consensus"),
     VotingMethod.ROUGH_CONSENSUS: Text("Rough consensus"),
     VotingMethod.HUM: Text("Hum"),
-    VotingMethod.FIST_TO_FIVE: Text("Fist to five"),
-    VotingMethod.GRADIENTS: Text("Gradients of agreement"),
     VotingMethod.HOUSES: Text("Vote by houses"),
 }
 """The most common first."""
@@ -54,8 +52,6 @@ def _get_vote_method(limits: CharterLimits) -> VotingMethod:
     methods = (
         VotingMethod.VOTE,
         VotingMethod.HOUSES,
-        VotingMethod.FIST_TO_FIVE,
-        VotingMethod.GRADIENTS,
         VotingMethod.RANKED,
     )
     return next(filter(limits.find_rules, methods), VotingMethod.VOTE)

@@ -48,7 +48,7 @@ def count_poll(
 ) -> PollResult:
     """Count a poll's ballots and return its full result, to which the rule of disclosure has yet to be applied.
 
-    A poll passes if it is quorate, no open objection or veto blocks it, there is no tie for the lead, and
+    A poll passes if it is quorate, no open objection blocks it, there is no tie for the lead, and
     the votes in favour meet the threshold. A group threshold must also be met in every stakeholder group.
     Abstaining and standing aside count towards the quorum.
 
@@ -112,7 +112,7 @@ def determine_result(
     *,
     election_result: ElectionResult | None = None,
 ) -> PollResult:
-    """Apply the quorums, vetoes and thresholds to vote totals and return the result.
+    """Apply the quorums, objections and thresholds to vote totals and return the result.
 
     The first rule that fails supplies the verdict.
 
@@ -239,7 +239,7 @@ def _reach_verdict(count: _Count, election_result: ElectionResult | None) -> Ver
         _check_quorum,
         _check_abstentions,
         _check_stakeholder_quorums,
-        _check_vetoes,
+        _check_objections,
         _check_tie,
     ):
         if verdict := check(count):
@@ -261,7 +261,7 @@ def _check_consensus(count: _Count) -> Verdict | None:
     rules = count.rules
     overall = count.overall
     if count.objections.open:
-        return _check_vetoes(count) if rules.has_fallback_vote else None
+        return _check_objections(count) if rules.has_fallback_vote else None
     lacks_quorum = overall.voted_count < overall.decision_quorum and not is_silence_quorum_met(rules, overall)
     lacks_support = overall.voted_count + overall.silent_count < rules.min_votes_in_favor
     if rules.has_active_silence_quorum and (lacks_quorum or lacks_support):
@@ -315,14 +315,9 @@ def _check_stakeholder_quorums(count: _Count) -> Verdict | None:
     return None
 
 
-def _check_vetoes(count: _Count) -> Verdict | None:
-    """Check for a blocking vote. An objection blocks only while it is open."""
-    blocking_choices = count.rules.method.traits.blocking_choices
-    if OBJECT in blocking_choices:
-        if count.objections.open:
-            return replace(count.make_verdict(ResultReason.OBJECTED), blocking_count=count.objections.open)
-    elif vetoes := count.overall.sum_votes(blocking_choices):
-        return replace(count.make_verdict(ResultReason.BLOCKED), blocking_count=vetoes)
+def _check_objections(count: _Count) -> Verdict | None:
+    if count.rules.method.traits.is_blocked_by_objection and count.objections.open:
+        return replace(count.make_verdict(ResultReason.OBJECTED), blocking_count=count.objections.open)
     return None
 
 
@@ -349,7 +344,7 @@ def _check_votes_in_favor(count: _Count) -> Verdict | None:
     threshold = rules.threshold
     support = overall.sum_votes(count.leaders)
     overruled = count.objections.overruled_people
-    if overruled and support <= overruled and OBJECT in rules.method.traits.blocking_choices:
+    if overruled and support <= overruled and rules.method.traits.is_blocked_by_objection:
         # Silence cannot outweigh an objection.
         return count.make_verdict(ResultReason.BELOW_THRESHOLD, required_count=overruled + 1)
     if rules.silence_is_assent:
@@ -371,8 +366,7 @@ def _check_opposition(count: _Count) -> Verdict | None:
     overall = count.overall
     allowed = rules.count_allowed_votes_against(overall.count_threshold_base(ThresholdBase.FOR_AND_AGAINST))
     is_too_opposed = overall.sum_votes(rules.method.traits.choices_against) > allowed
-    has_no_support = rules.method is VotingMethod.FIST_TO_FIVE and not overall.sum_votes(count.leaders)
-    if overall.meets_threshold is False or is_too_opposed or has_no_support:
+    if overall.meets_threshold is False or is_too_opposed:
         return count.make_verdict(ResultReason.REJECTED)
     return None
 
@@ -382,7 +376,7 @@ def _make_passing_verdict(count: _Count) -> Verdict:
     if method.has_custom_options:
         reason = ResultReason.MOST_POINTS if method is VotingMethod.SCORE else ResultReason.MOST_VOTES
         return replace(count.make_verdict(reason), option_totals=count.option_totals, winner_count=1)
-    if OBJECT in method.traits.blocking_choices:
+    if method.traits.is_blocked_by_objection:
         return count.make_verdict(ResultReason.NO_OPEN_OBJECTION)
     return count.make_verdict(ResultReason.PASSED)
 
