@@ -57,6 +57,8 @@ class PollPolicy:
     """Whether a poll decides. Otherwise it informs the facilitator, who declares the outcome."""
     quick_polls: bool | None = None
     """Whether a poll with the proposer's own options is a quick poll, unless the proposer asks for a decision."""
+    secret_quick_polls: bool | None = None
+    """Whether a quick poll is a secret ballot by default. Otherwise its votes are shown live."""
     default_duration: timedelta | None = None
     """How long a poll is open by default."""
     min_duration: timedelta | None = None

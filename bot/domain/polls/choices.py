@@ -25,7 +25,6 @@ from bot.frozen import frozen
 ALL_LOWEST_RATINGS_CHOICE: Final = "none"
 """The stored choice that gives every option the lowest rating."""
 RATING_SCALES: Final[Mapping[VotingMethod, tuple[str, ...]]] = {
-    VotingMethod.HUM: ("none", "soft", "loud"),
     VotingMethod.SCORE: ("0", "1", "2", "3", "4", "5"),
     VotingMethod.AVAILABILITY: ("no", "maybe", "yes"),
 }
@@ -103,7 +102,7 @@ class Ranking:
 
 @frozen
 class Ratings:
-    """A score, a hum volume or an availability for each option. Those that are left out have the lowest."""
+    """A score or an availability for each option. Those that are left out have the lowest."""
 
     by_index: Mapping[int, str]
 

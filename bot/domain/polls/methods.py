@@ -42,8 +42,6 @@ class VotingMethod(StrEnum):
     """Lazy consensus in a call issued by a facilitator, as in W3C working group charters."""
     ROUGH_CONSENSUS = "rough-consensus"
     """Anyone who cannot live with the proposal says why, and a facilitator determines consensus (RFC 7282)."""
-    HUM = "hum"
-    """An anonymous hum for each option, which informs the facilitator's determination (RFC 7282, section 4)."""
     RANKED = "ranked"
     """Preferential ballots, counted by a `TallyMethod`."""
     SCORE = "score"
@@ -95,14 +93,6 @@ class BallotType(StrEnum):
     """A rating for each option."""
 
 
-class SecrecyPolicy(StrEnum):
-    """Whether a voting method allows, forbids or requires a secret ballot."""
-
-    OPTIONAL = "optional"
-    NEVER = "never"
-    ALWAYS = "always"
-
-
 @frozen
 class MethodTraits:
     """The fixed properties of a voting method."""
@@ -115,7 +105,7 @@ class MethodTraits:
     choices_against: tuple[str, ...] = ()
     is_blocked_by_objection: bool = False
     """Whether a single open objection blocks the proposal."""
-    secrecy: SecrecyPolicy = SecrecyPolicy.OPTIONAL
+    can_be_secret: bool = True
     silence_is_assent: bool = False
     """Whether not voting counts as agreement."""
     is_decided_by_count: bool = True
@@ -139,7 +129,7 @@ _CONSENT_TRAITS: Final = MethodTraits(
     choices_in_favor=(AGREE,),
     choices_against=(OBJECT,),
     is_blocked_by_objection=True,
-    secrecy=SecrecyPolicy.NEVER,
+    can_be_secret=False,
 )
 _CALL_TRAITS: Final = replace(_CONSENT_TRAITS, fixed_choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True)
 
@@ -154,23 +144,20 @@ _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
     VotingMethod.ROUGH_CONSENSUS: MethodTraits(
         fixed_choices=(CAN_LIVE_WITH, ABSTAIN, OBJECT),
         choices_in_favor=(CAN_LIVE_WITH,),
-        secrecy=SecrecyPolicy.NEVER,
+        can_be_secret=False,
         is_decided_by_count=False,
     ),
-    VotingMethod.HUM: MethodTraits(BallotType.RATINGS, secrecy=SecrecyPolicy.ALWAYS, is_decided_by_count=False),
     VotingMethod.RANKED: MethodTraits(BallotType.RANKING),
     VotingMethod.SCORE: MethodTraits(BallotType.RATINGS),
     VotingMethod.DOTS: MethodTraits(BallotType.RATINGS),
-    VotingMethod.HOUSES: MethodTraits(
-        fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), secrecy=SecrecyPolicy.NEVER
-    ),
-    VotingMethod.AVAILABILITY: MethodTraits(BallotType.RATINGS, secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
+    VotingMethod.HOUSES: MethodTraits(fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), can_be_secret=False),
+    VotingMethod.AVAILABILITY: MethodTraits(BallotType.RATINGS, can_be_secret=False, is_decided_by_count=False),
     VotingMethod.ANSWERS: MethodTraits(
         fixed_choices=(ANSWER, ABSTAIN),
         choices_in_favor=(ANSWER,),
-        secrecy=SecrecyPolicy.NEVER,
+        can_be_secret=False,
         is_decided_by_count=False,
     ),
-    VotingMethod.COMMENTS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
-    VotingMethod.NOMINATIONS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decided_by_count=False),
+    VotingMethod.COMMENTS: MethodTraits(can_be_secret=False, is_decided_by_count=False),
+    VotingMethod.NOMINATIONS: MethodTraits(can_be_secret=False, is_decided_by_count=False),
 }

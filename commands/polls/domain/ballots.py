@@ -48,11 +48,11 @@ _NUMBER_LIST: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"
 def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
     """List the individual choices on a poll's ballot, in display order.
 
-    A poll with options also offers an abstention, unless one of the options already is one, the poll is a
-    hum or an availability poll, or the rules forbid abstaining.
+    A poll with options also offers an abstention, unless one of the options already is one, the poll is an
+    availability poll, or the rules forbid abstaining.
     """
     method = rules.method
-    if method in (VotingMethod.HUM, VotingMethod.AVAILABILITY):
+    if method is VotingMethod.AVAILABILITY:
         return list_option_keys(options)
     choices = list_option_keys_with_abstain(options) if method.has_custom_options else method.traits.fixed_choices
     if rules.is_uncontested_election:

@@ -42,15 +42,10 @@ def list_policy_methods(policy: PollPolicy) -> tuple[str, ...]:
     return policy.methods
 
 
-def add_adoption_limits(poll: Poll, policy: PollPolicy) -> PollRules:
-    """Return the rules of a poll that is opening, with `has_fallback_vote` and `is_outside_charter` set."""
-    seeks_consensus = poll.method in (*CONSENSUS_METHODS, VotingMethod.HUM) and poll.is_proposal and not poll.purpose
-    is_governed = poll.is_binding or poll.rules.is_determined_by_facilitator
-    return replace(
-        poll.rules,
-        has_fallback_vote=seeks_consensus and has_binding_vote(policy),
-        is_outside_charter=seeks_consensus and not is_governed,
-    )
+def add_fallback_vote(poll: Poll, policy: PollPolicy) -> PollRules:
+    """Return the rules of a poll that is opening, with `has_fallback_vote` set."""
+    seeks_consensus = poll.method in CONSENSUS_METHODS and poll.is_proposal and not poll.purpose
+    return replace(poll.rules, has_fallback_vote=seeks_consensus and has_binding_vote(policy))
 
 
 def _has_replaceable_quorum(policy: PollPolicy) -> bool:

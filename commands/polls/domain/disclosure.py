@@ -69,18 +69,17 @@ def disclose_to_members(result: PollResult, rules: PollRules, *, is_about_office
     Args:
         result: The full result.
         rules: The poll's rules.
-        is_about_office: Whether it is an election or a recall, whose totals need five votes, like those of a hum.
+        is_about_office: Whether it is an election or a recall, whose totals need five votes.
     """
     if not rules.is_secret:
         return result
     is_anonymous = result.overall_row.voted_count >= MIN_VOTES_FOR_ANONYMITY
-    needs_anonymity = is_about_office or rules.method is VotingMethod.HUM
     # With the totals, the outcome would show how the votes were divided among the stakeholder groups.
     depends_on_groups = rules.stakeholder_threshold is not None and _count_rows_with_votes(result) > 1
     hides_totals = (
         depends_on_groups
         or has_too_few_secret_votes(rules, result.overall_row)
-        or (needs_anonymity and result.overall_row.voted_count > 0 and not is_anonymous)
+        or (is_about_office and result.overall_row.voted_count > 0 and not is_anonymous)
     )
     result = replace(
         result,

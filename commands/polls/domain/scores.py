@@ -1,4 +1,4 @@
-"""Rated ballots, which give each option a score, a hum volume or an availability."""
+"""Rated ballots, which give each option a score or an availability."""
 
 from __future__ import annotations
 
@@ -31,7 +31,6 @@ MAX_DOT_BUDGET: Final = 20
 """The most dots for each voter. Every number up to it must fit into a chat's menu."""
 
 _RATING_ALIASES: Final[Mapping[VotingMethod, Mapping[str, str]]] = {
-    VotingMethod.HUM: {"0": "none", "1": "soft", "2": "loud"},
     VotingMethod.SCORE: {},
     VotingMethod.AVAILABILITY: {"n": "no", "m": "maybe", "?": "maybe", "y": "yes"},
 }

@@ -41,7 +41,6 @@ METHOD_LABELS: Final = {
     VotingMethod.LAZY_CONSENSUS: Text("Lazy consensus"),
     VotingMethod.CONSENSUS_CALL: Text("Call for consensus"),
     VotingMethod.ROUGH_CONSENSUS: Text("Rough consensus"),
-    VotingMethod.HUM: Text("Hum"),
     VotingMethod.HOUSES: Text("Vote by houses"),
 }
 """The most common first."""
@@ -86,7 +85,9 @@ def customize_menu_item(ctx: Context, item: NewMenuItem) -> NewMenuItem | None:
     method = _get_vote_method(limits) if item is VOTE_MENU_ITEM else consensus.method
     if item is VOTE_MENU_ITEM and method is not VotingMethod.VOTE:
         item = replace(item, description=METHOD_LABELS[method], values=(("method", method.value),))
-    elif item is CONSENSUS_MENU_ITEM and not consensus.can_be_informal:
+    elif item is CONSENSUS_MENU_ITEM and (
+        consensus.is_determined_by_facilitator or method is VotingMethod.ROUGH_CONSENSUS
+    ):
         item = replace(item, description=Text("A facilitator will determine the outcome."))
     elif item is CONSENSUS_MENU_ITEM and needs_responses(consensus, limits.policy):
         item = replace(item, description=Text("Needs support, and no objection."))

@@ -57,7 +57,6 @@ BALLOT_TYPES: dict[VotingMethod, Literal["approval", "ranking", "scores", "avail
     VotingMethod.APPROVAL: "approval",
     VotingMethod.RANKED: "ranking",
     VotingMethod.SCORE: "scores",
-    VotingMethod.HUM: "scores",
     VotingMethod.AVAILABILITY: "availability",
 }
 """The ballot of each method that does not take a single choice."""

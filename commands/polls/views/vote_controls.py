@@ -39,10 +39,6 @@ BALLOT_FORM_PROMPTS = {
     VotingMethod.RANKED: (Text("Rank the options in order of preference."), Text("Rank options")),
     VotingMethod.SCORE: (Text("Score each option from 0 to 5."), Text("Enter scores")),
     VotingMethod.AVAILABILITY: (Text("Choose all the times when you are available."), Text("Choose times")),
-    VotingMethod.HUM: (
-        Text("Rate (“hum” for) each option to show how strongly you support it. Hums are anonymous."),
-        Text("Hum"),
-    ),
 }
 """For each method that needs a ballot form, the instruction and the label of the button that opens it."""
 _DETAILS_LABEL = Text("Details")

@@ -1,7 +1,7 @@
 """Pure rules for decisions: which outcomes the votes allow, who hears appeals, and deadlines.
 
-Votes decide by themselves unless the charter leaves the outcome to a person, as with rough consensus, a
-hum, the GNSO and the W3C. That person gives a rationale, and members can challenge it. The designations
+Votes decide by themselves unless the charter leaves the outcome to a person, as with rough consensus,
+the GNSO and the W3C. That person gives a rationale, and members can challenge it. The designations
 come from the GNSO Working Group Guidelines section 3.6, RFC 2418 section 3.3, RFC 7282 and the W3C Process
 section 5.2.1.
 """

@@ -19,9 +19,9 @@ from commands.governance.decisions.domain.outcomes import (
     find_designation_exclusion_reason,
 )
 from commands.polls.domain.consensus_levels import is_adopting_designation
-from commands.polls.selectors import adoption, determination
+from commands.polls.selectors import determination
 from commands.polls.selectors.charter_limits import get_poll_policy
-from commands.polls.views.consensus import format_adoption_limit, list_vote_buttons
+from commands.polls.views.consensus import list_vote_buttons
 from commands.polls.views.determinations import format_consensus_level, get_lowercase_level_translations
 from storage.db.normalize import normalize_name
 from storage.decisions.decisions import Decision
@@ -47,21 +47,11 @@ def get_allowed_outcomes(tx: UnitOfWork, poll: Poll) -> dict[str, list[str]]:
     """Map each designation that `parse_outcome` accepts to its allowed meanings, or to none if it implies one."""
     designations = list_consensus_designations(tx, poll)
     evidence = determination.collect_evidence(tx, poll)
-    allowed = {}
-    for designation in designations:
-        meanings = [
-            meaning
-            for meaning in determination.list_possible_designation_outcomes(poll, designation) or ("",)
-            if _is_within_decision_rules(tx, poll, _parse_meaning(poll, designation, meaning))
-        ]
-        if meanings and find_designation_exclusion_reason(designation, designations, evidence) is None:
-            allowed[designation] = [*filter(None, meanings)]
-    return allowed
-
-
-def _is_within_decision_rules(tx: UnitOfWork, poll: Poll, outcome: DeterminedOutcome) -> bool:
-    needs_recount = outcome.is_adopted and poll.rules.is_outside_charter
-    return not needs_recount or adoption.meets_decision_rules(tx, poll, outcome.winning_options)
+    return {
+        designation: [*determination.list_possible_designation_outcomes(poll, designation)]
+        for designation in designations
+        if find_designation_exclusion_reason(designation, designations, evidence) is None
+    }
 
 
 def suggest_consensus_designations(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequence[Suggestion]:
@@ -120,14 +110,7 @@ def parse_outcome(ctx: Context, poll: Poll, raw: str, raw_meaning: str) -> Deter
     Raises:
         CommandError: The designation is unknown or contradicted by the votes, or a required meaning is missing.
     """
-    outcome = _parse_meaning(poll, _parse_designation(ctx, poll, raw), raw_meaning)
-    if not _is_within_decision_rules(ctx.tx, poll, outcome):
-        text = Text(
-            "This poll cannot adopt that. {limit} Ask again with your group’s usual voting method.",
-            limit=format_adoption_limit(poll.rules),
-        )
-        raise CommandError(text, buttons=list_vote_buttons(poll))
-    return outcome
+    return _parse_meaning(poll, _parse_designation(ctx, poll, raw), raw_meaning)
 
 
 def _parse_meaning(poll: Poll, designation: str, raw_meaning: str) -> DeterminedOutcome:

@@ -9,7 +9,6 @@ from fractions import Fraction
 
 from bot.domain.polls.choices import (
     ALL_LOWEST_RATINGS_CHOICE,
-    RATING_SCALES,
     Ranking,
     Ratings,
     format_option_key,
@@ -85,8 +84,6 @@ def _make_row(
     for row in counted:
         for column, number in get_ballot_points_by_column(rules.method, row.choice).items():
             counts[column] = counts.get(column, 0) + row.ballot_count * number
-    if rules.method is VotingMethod.HUM:
-        counts = _calculate_hum_volumes(counts, voted) if stakeholder is None else {}
     return ResultRow(
         stakeholder,
         size.eligible_count,
@@ -120,17 +117,6 @@ def get_ballot_points_by_column(method: VotingMethod, choice: str) -> dict[str, 
             return {format_option_key(index): number for index, number in points.items()}
         case _:
             return dict.fromkeys(split_choice(choice), 1)
-
-
-def _calculate_hum_volumes(counts: dict[str, int], voted: int) -> dict[str, int]:
-    """Reduce each option's hum to a volume from 1 to 3, or return nothing if nobody hummed."""
-    if not voted:
-        return {}
-    max_volume = voted * (len(RATING_SCALES[VotingMethod.HUM]) - 1)
-    return {
-        option_key: 1 + (3 * volume >= max_volume) + (3 * volume > 2 * max_volume)
-        for option_key, volume in counts.items()
-    }
 
 
 def count_rankings(rules: PollRules, counts: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
