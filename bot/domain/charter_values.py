@@ -298,7 +298,6 @@ SETTING_PARSERS_BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
 """The parser for each type of setting. It accepts a value from a preset file or a user, and raises ValueError."""
 SPECIAL_SETTING_PARSERS_BY_NAME: Final[Mapping[str, Callable[[Any], Any]]] = {
     "visibility": _make_choice_parser("open", "after", "secret"),
-    "reasons": _make_choice_parser("optional", "required"),
     "proposer_role": _make_choice_parser("member", "facilitator"),
     "ratio": _normalize_ratio,
 }

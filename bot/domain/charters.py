@@ -71,8 +71,6 @@ class PollPolicy:
     abstention: AbstentionPolicy | None = None
     visibility: str = ""
     """When individual votes become visible: "open" (immediately), "after" the close, or "secret" (never)."""
-    reasons: str = ""
-    """Whether a vote needs a reason: "optional" or "required"."""
     proposer_role: str = ""
     """The lowest role that may open a poll: "member" or "facilitator"."""
 
@@ -95,18 +93,12 @@ class PollPolicy:
     """The majority by which an option must defeat the default option, such as "3:1"."""
     min_votes_for: int | None = None
     """The minimum number of votes in favour."""
-    max_share_against: Fraction | None = None
-    """The maximum share of "no" among the yes and no votes."""
-    max_votes_against: int | None = None
-    """The maximum number of "no" votes."""
     max_share_abstaining: Fraction | None = None
     """The maximum share of abstentions among all votes. Above it, the question is postponed."""
     roll_quorum: str = ""
     """A quorum of the whole membership, including absent members, written like a threshold: ">1/2"."""
     houses: str = ""
     """The alternative thresholds by which the houses pass a motion. Each stakeholder group is a house."""
-    runoff: bool | None = None
-    """Whether the two leading options of a single-choice poll go to a second ballot if none meets the threshold."""
 
     # Outcome
     designations: tuple[str, ...] = ()
@@ -133,8 +125,7 @@ class PollPolicy:
     def to_rule_values(self, method: str) -> PollRuleValues:
         """Convert the counting settings to the rules of a poll.
 
-        Flags are added for policies that offer no abstention, count silence as assent, or let a facilitator
-        declare the outcome.
+        A flag is added for a policy that lets a facilitator declare the outcome.
 
         Args:
             method: The poll's voting method, such as "vote".
@@ -144,14 +135,8 @@ class PollPolicy:
         """
         values = {name: getattr(self, name) for name in VOTE_COUNTING_SETTING_NAMES}
         rules = {name: value if isinstance(value, int) else str(value) for name, value in values.items() if value}
-        if self.abstention is AbstentionPolicy.NOT_OFFERED:
-            rules["forbids_abstention"] = 1
-        if self.non_response is NonResponsePolicy.ASSENT and method == "vote":
-            rules["passes_if_nobody_votes"] = 1
         if self.designations:
             rules["is_determined_by_facilitator"] = 1
-        if self.runoff and method == "choice":
-            rules["runoff"] = 1
         return MappingProxyType({"method": method, **rules})
 
     def get_specified_settings(self) -> Mapping[str, Any]:
@@ -196,8 +181,6 @@ VOTE_COUNTING_SETTING_NAMES: Final = (
     "tally_method",
     "ratio",
     "min_votes_for",
-    "max_share_against",
-    "max_votes_against",
     "max_share_abstaining",
     "roll_quorum",
     "houses",

@@ -23,13 +23,6 @@ class VoteVisibility(StrEnum):
     """Individual votes are never visible."""
 
 
-class ReasonPolicy(StrEnum):
-    """Whether a vote needs a reason."""
-
-    OPTIONAL = "optional"
-    REQUIRED = "required"
-
-
 class PollChangeKind(StrEnum):
     """The kinds of change to a poll that are announced to everyone."""
 

@@ -102,7 +102,6 @@ class MethodTraits:
     """The method's fixed choices, in display order."""
     choices_in_favor: tuple[str, ...] = ()
     """The choices that count towards a threshold."""
-    choices_against: tuple[str, ...] = ()
     is_blocked_by_objection: bool = False
     """Whether a single open objection blocks the proposal."""
     can_be_secret: bool = True
@@ -127,14 +126,13 @@ _METHODS_WITH_THRESHOLD: Final = frozenset(
 _CONSENT_TRAITS: Final = MethodTraits(
     fixed_choices=(AGREE, STAND_ASIDE, OBJECT),
     choices_in_favor=(AGREE,),
-    choices_against=(OBJECT,),
     is_blocked_by_objection=True,
     can_be_secret=False,
 )
 _CALL_TRAITS: Final = replace(_CONSENT_TRAITS, fixed_choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True)
 
 _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
-    VotingMethod.VOTE: MethodTraits(fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), choices_against=(NO,)),
+    VotingMethod.VOTE: MethodTraits(fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,)),
     VotingMethod.CHOICE: MethodTraits(BallotType.SINGLE_OPTION),
     VotingMethod.APPROVAL: MethodTraits(BallotType.MULTIPLE_OPTIONS),
     VotingMethod.CONSENSUS: _CALL_TRAITS,

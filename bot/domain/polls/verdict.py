@@ -34,7 +34,7 @@ class ResultReason(StrEnum):
     BELOW_THRESHOLD = "below_threshold"
     """`in_favor_count` voted in favour, but `required_count` votes in favour are needed."""
     REJECTED = "rejected"
-    """With `in_favor_count` in favour and `against_count` against, there is no majority or too much opposition."""
+    """With `in_favor_count` in favour and `against_count` against, there is no majority."""
     INSUFFICIENT_SUPPORT = "insufficient_support"
     """A secret ballot missed a requirement for support. Which one is withheld."""
     LEADER_BELOW_THRESHOLD = "leader_below_threshold"

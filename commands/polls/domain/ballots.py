@@ -48,8 +48,8 @@ _NUMBER_LIST: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"
 def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
     """List the individual choices on a poll's ballot, in display order.
 
-    A poll with options also offers an abstention, unless one of the options already is one, the poll is an
-    availability poll, or the rules forbid abstaining.
+    A poll with options also offers an abstention, unless one of the options already is one, or the poll is an
+    availability poll.
     """
     method = rules.method
     if method is VotingMethod.AVAILABILITY:
@@ -57,7 +57,7 @@ def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ..
     choices = list_option_keys_with_abstain(options) if method.has_custom_options else method.traits.fixed_choices
     if rules.is_uncontested_election:
         choices = (*choices[: len(options)], NO, *choices[len(options) :])
-    return tuple(choice for choice in choices if choice != ABSTAIN) if rules.forbids_abstention else choices
+    return choices
 
 
 def parse_choice(rules: PollRules, options: Sequence[str], text: str) -> str:

@@ -52,8 +52,6 @@ class PollOutcome:
     """The short id of the resulting decision, such as D-1, or "" if there is none."""
     result: PollResult | None = None
     """The counted votes, as far as the viewer may see them."""
-    runoff_candidates: tuple[str, ...] = ()
-    """The options of the further ballot that the rules prescribe, if they prescribe one."""
     is_label_clear_without_question: bool = False
     """Whether the label makes sense without the question, as when it says who was elected to what."""
     is_non_binding: bool = False

@@ -36,8 +36,6 @@ _WEAKNESS_TESTS: Final[Mapping[str, Callable[[Any, Any], Any]]] = {
     "seat_count": ne,
     "house_thresholds": ne,
     "min_votes_in_favor": lt,
-    "max_share_against": gt,
-    "max_votes_against": lambda proposed, required: required > 0 and not 0 < proposed <= required,
     "max_share_abstaining": gt,
     "whole_roll_quorum": _is_weaker_threshold,
     "max_votes_per_affiliation": lambda proposed, required: required > 0 and not 0 < proposed <= required,

@@ -5,13 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from bot.framework.form_limits import MAX_FORM_FIELDS
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from commands.common.delivery.forecast import Forecast
 from storage.polls.polls import Poll
-from storage.polls.states import ReasonPolicy
 from storage.polls.voters import Voter
 
 WITHDRAW_CHOICE: Final = "-"
@@ -105,8 +103,3 @@ class QuestionChangedError(Exception):
     def __init__(self, edit_notices: Sequence[LazyText] = ()) -> None:
         super().__init__()
         self.edit_notices = edit_notices
-
-
-def count_choice_fields(poll: Poll) -> int:
-    """Return how many choice fields a chat form has room for, after any required reason."""
-    return MAX_FORM_FIELDS - (poll.reason_policy == ReasonPolicy.REQUIRED)

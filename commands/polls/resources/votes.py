@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from typing import Annotated, ClassVar, Literal, assert_never
+from typing import Annotated, ClassVar, assert_never
 
 from pydantic import Field
 
@@ -59,9 +59,6 @@ def make_ballot_paper(ctx: Context, details: PollDetails, own: CallerVote) -> sc
     if not (may_take_part and permissions.can_vote(ctx, poll)):
         return None
     choices, shortcuts = _get_answers(ctx, details)
-    reason: Literal["optional", "required", "forbidden"] = poll.reason_policy.value
-    if poll.visibility == VoteVisibility.SECRET:
-        reason = "forbidden"
     return schemas.BallotPaper(
         type=BALLOT_TYPES.get(method, "choice"),
         version=poll.current_text_digest,
@@ -69,7 +66,7 @@ def make_ballot_paper(ctx: Context, details: PollDetails, own: CallerVote) -> sc
         ratings=_list_rating_choices(ctx, poll),
         budget=details.rules.budget or None,
         max_choices=details.rules.max_choices or None,
-        reason=reason,
+        reason="forbidden" if poll.visibility == VoteVisibility.SECRET else "optional",
         privacy_notice=ctx.localize(summarize_ballot_privacy(poll, details.group)),
         privacy_details=ctx.localize_optional(explain_ballot_privacy(poll, details.group)),
         submit=make_action(labels.make_vote_button(poll, Text("Submit vote")), ctx.localize),

@@ -27,7 +27,6 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
         "binding": "yes" if poll.is_binding else "no",
         "rules": poll.rules.to_json(),
         "visibility": poll.visibility,
-        "reasons": poll.reason_policy,
         "opens": audit_chain.format_timestamp(poll.opens_at),
         "closes": audit_chain.format_timestamp(poll.closes_at),
     }

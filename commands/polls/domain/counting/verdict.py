@@ -250,7 +250,7 @@ def _reach_verdict(count: _Count, election_result: ElectionResult | None) -> Ver
         return count.make_verdict(ResultReason.NEEDS_DETERMINATION)
     if count.rules.method is VotingMethod.HOUSES:
         return _make_houses_verdict(count)
-    for check in (_check_stakeholder_threshold, _check_votes_in_favor, _check_opposition):
+    for check in (_check_stakeholder_threshold, _check_votes_in_favor, _check_majority):
         if verdict := check(count):
             return verdict
     return _make_passing_verdict(count)
@@ -274,8 +274,6 @@ def _check_silence(count: _Count) -> Verdict | None:
     overall = count.overall
     if overall.voted_count:
         return None
-    if count.rules.passes_if_nobody_votes:
-        return count.make_verdict(ResultReason.NO_OPEN_OBJECTION)
     if count.rules.silence_is_assent and overall.available_count and not overall.decision_quorum:
         return None
     return count.make_verdict(ResultReason.NOBODY_VOTED)
@@ -360,13 +358,8 @@ def _check_votes_in_favor(count: _Count) -> Verdict | None:
     return count.make_verdict(ResultReason.BELOW_THRESHOLD, required_count=needed)
 
 
-def _check_opposition(count: _Count) -> Verdict | None:
-    """Check the simple majority, and the limits on votes against."""
-    rules = count.rules
-    overall = count.overall
-    allowed = rules.count_allowed_votes_against(overall.count_threshold_base(ThresholdBase.FOR_AND_AGAINST))
-    is_too_opposed = overall.sum_votes(rules.method.traits.choices_against) > allowed
-    if overall.meets_threshold is False or is_too_opposed:
+def _check_majority(count: _Count) -> Verdict | None:
+    if count.overall.meets_threshold is False:
         return count.make_verdict(ResultReason.REJECTED)
     return None
 
