@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 from datetime import timedelta
-from enum import StrEnum
 from fractions import Fraction
 from typing import Any, Final
 
@@ -13,37 +12,7 @@ from bot.frozen import frozen
 from bot.i18n import LazyText, Plural
 
 DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT: Final = timedelta(days=7)
-"""Time to determine an outcome, respond to a challenge or decide an appeal, unless the charter sets one."""
-
-
-class NonResponsePolicy(StrEnum):
-    """How a member on the voter roll who does not respond is counted."""
-
-    NO_EFFECT = "no_effect"
-    """Not responding has no effect on the result."""
-    ASSENT = "assent"
-    NO_OBJECTION = "no_objection"
-    """It is neither an objection nor support, so at least one member must agree."""
-    AGAINST = "against"
-    """It counts as not in favour."""
-    FACILITATOR_ASKS = "facilitator_asks"
-    """The facilitator asks every member."""
-    RANKED_LAST = "ranked_last"
-    """Options that a voter left unranked count as ranked last."""
-
-
-class AbstentionPolicy(StrEnum):
-    """How a member who abstains, passes or stands aside is counted."""
-
-    NOT_OFFERED = "not_offered"
-    """Abstaining is not offered."""
-    PARTICIPATION_ONLY = "participation_only"
-    """It counts as participation, but not towards the result."""
-    AGAINST = "against"
-    """It counts as not in favour."""
-    NO_OBJECTION = "no_objection"
-    EQUAL_TO_DEFAULT_OPTION = "equal_to_default_option"
-    """Voters abstain by ranking an option equal to the default option."""
+"""Time to determine an outcome and, unless the charter sets one, to respond to a challenge or decide an appeal."""
 
 
 @frozen
@@ -290,8 +259,6 @@ SETTING_PARSERS_BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
     timedelta | None: _parse_duration,
     Fraction | None: _parse_share,
     QuorumRule | None: parse_quorum_rule,
-    NonResponsePolicy | None: NonResponsePolicy,
-    AbstentionPolicy | None: AbstentionPolicy,
     tuple[str, ...]: _parse_text_list,
     tuple[AppealStage, ...]: _parse_appeal_stages,
 }

@@ -17,9 +17,7 @@ from typing import Any, Final, get_type_hints
 from bot.domain.charter_values import (
     SETTING_PARSERS_BY_TYPE,
     SPECIAL_SETTING_PARSERS_BY_NAME,
-    AbstentionPolicy,
     AppealStage,
-    NonResponsePolicy,
     QuorumRule,
     serialize_charter_value,
 )
@@ -67,8 +65,6 @@ class PollPolicy:
     """Whether the deadline stays fixed after an objection in the last 24 hours. Otherwise it is extended once."""
     last_call: bool | None = None
     """Whether a binding poll is extended once, by three working days, if a stakeholder group has not voted."""
-    non_response: NonResponsePolicy | None = None
-    abstention: AbstentionPolicy | None = None
     visibility: str = ""
     """When individual votes become visible: "open" (immediately), "after" the close, or "secret" (never)."""
     proposer_role: str = ""
@@ -105,8 +101,6 @@ class PollPolicy:
     """The consensus levels that a facilitator can declare."""
     proposer_determines: bool | None = None
     """Whether a facilitator may declare the outcome of their own poll."""
-    determination_period: timedelta | None = None
-    """How soon after the close the outcome must be declared."""
     challenge_period: timedelta | None = None
     """How long an outcome can be challenged."""
     appeal_stages: tuple[AppealStage, ...] = ()
@@ -405,10 +399,9 @@ def parse_charter(data: Mapping[str, Any], file: str) -> Charter:
 
 
 def _validate_charter(charter: Charter, file: str) -> None:
-    """Raise InvalidCharterError if a required setting is missing or the durations contradict each other."""
-    for name in ("methods", "non_response", "abstention"):
-        if not getattr(charter.default_poll_policy, name):
-            raise InvalidCharterError(file, name, "is needed")
+    """Raise InvalidCharterError if the methods are missing or the durations contradict each other."""
+    if not charter.default_poll_policy.methods:
+        raise InvalidCharterError(file, "methods", "is needed")
     for kind in ("", *charter.policies_by_poll_kind):
         policy = charter.get_policy(kind)
         key = f"{kind}.default_duration" if kind else "default_duration"

@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, Final
 
-from bot.domain.charter_values import AbstentionPolicy, AppealStage, NonResponsePolicy, QuorumRule, format_duration
+from bot.domain.charter_values import AppealStage, QuorumRule, format_duration
+from bot.domain.charters import PollPolicy
+from bot.domain.polls.poll_rules import PollRules
+from bot.domain.polls.thresholds import ThresholdBase
 from bot.i18n import Code, LazyText, Text, TextArg, join_and
 from bot.rendering.phrases import format_appeal_deciding_body
 from commands.polls.selectors import group_rules
@@ -53,23 +56,25 @@ def format_turnout_rule(rule: QuorumRule) -> LazyText:
     )
 
 
+def describe_silence_and_abstention(policy: PollPolicy) -> tuple[tuple[LazyText, LazyText], ...]:
+    """Say how a policy's first method and its thresholds count those who take no side, as labels with values."""
+    rules = PollRules.from_json(policy.to_rule_values(policy.methods[0]))
+    by_house = (alternative.threshold_for_one_house for alternative in rules.house_thresholds)
+    bases = {threshold.base for threshold in (rules.threshold, rules.stakeholder_threshold, *by_house) if threshold}
+    silence = Text("has no effect on the result")
+    abstention = Text("counts towards the quorum only")
+    if rules.method.traits.is_blocked_by_objection:
+        abstention = Text("does not count as an objection")
+        silence = Text("counts as agreement, but never towards a quorum") if rules.silence_is_assent else abstention
+    if bases - {ThresholdBase.FOR_AND_AGAINST}:
+        abstention = Text("counts as a vote against")
+    if ThresholdBase.ELIGIBLE_VOTERS in bases:
+        silence = abstention
+    return (Text("If a member does not respond"), silence), (Text("Abstain"), abstention)
+
+
 _YES = Text("yes")
 _NO = Text("no")
-_SILENCE: Final = {
-    NonResponsePolicy.NO_EFFECT: Text("has no effect on the result"),
-    NonResponsePolicy.ASSENT: Text("counts as agreement, but never towards a quorum"),
-    NonResponsePolicy.NO_OBJECTION: Text("does not count as an objection"),
-    NonResponsePolicy.AGAINST: Text("counts as a vote against"),
-    NonResponsePolicy.FACILITATOR_ASKS: Text("the facilitator asks each member directly"),
-    NonResponsePolicy.RANKED_LAST: Text("unranked options are ranked last"),
-}
-_ABSTENTION: Final = {
-    AbstentionPolicy.NOT_OFFERED: Text("not available as an option"),
-    AbstentionPolicy.PARTICIPATION_ONLY: Text("counts towards the quorum only"),
-    AbstentionPolicy.AGAINST: Text("counts as a vote against"),
-    AbstentionPolicy.NO_OBJECTION: Text("does not count as an objection"),
-    AbstentionPolicy.EQUAL_TO_DEFAULT_OPTION: Text("the option is ranked equal to the default option"),
-}
 _VISIBILITY: Final = {
     "open": Text("voters’ names are visible immediately"),
     "after": Text("voters’ names are visible after the poll closes"),
@@ -87,8 +92,6 @@ CHARTER_SETTING_LABELS_AND_FORMATTERS: Final[tuple[SettingNameLabelAndFormatter,
     ("quick_polls", Text("Polls with options are quick polls by default"), lambda value: _YES if value else _NO),
     ("secret_quick_polls", Text("Quick polls are secret by default"), lambda value: _YES if value else _NO),
     ("last_call", Text("Last call for silent stakeholder groups"), lambda value: _YES if value else _NO),
-    ("non_response", Text("If a member does not respond"), _SILENCE.__getitem__),
-    ("abstention", Text("Abstain"), _ABSTENTION.__getitem__),
     ("visibility", Text("Votes"), _VISIBILITY.__getitem__),
     ("proposer_role", Text("Who can open a poll"), _OPENERS.__getitem__),
     ("threshold", Text("Threshold to pass"), group_rules.format_charter_threshold),
@@ -107,7 +110,6 @@ CHARTER_SETTING_LABELS_AND_FORMATTERS: Final[tuple[SettingNameLabelAndFormatter,
     ("houses", Text("Threshold in each voting house"), _format_code),
     ("designations", Text("Consensus levels"), _make_list_formatter(str)),
     ("proposer_determines", Text("Proposer can determine the outcome"), lambda value: _YES if value else _NO),
-    ("determination_period", Text("Time limit to determine the outcome"), format_duration),
     ("challenge_period", Text("Time limit for challenges"), format_duration),
     ("appeal_stages", Text("Appeal stages"), _make_list_formatter(_format_appeal_stage)),
 )

@@ -59,8 +59,7 @@ def record_vote_result(ctx: Context, poll: Poll, *, has_passed: bool) -> None:
 
 def request_determination(ctx: Context, poll: Poll) -> None:
     """Ask those who should determine a poll's outcome now, and everybody who may at the deadline."""
-    period = get_poll_policy(ctx.tx, poll).determination_period
-    due_at = outcomes.compute_deadline(ctx.now, period or DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT)
+    due_at = outcomes.compute_deadline(ctx.now, DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT)
     pending_outcomes.mark_pending(ctx.tx, poll.id, poll.group_id, ctx.now, due_at)
     for membership in determination.list_outcome_determiners(ctx.tx, poll):
         delivery_log.schedule_notification_planning(ctx.tx, membership.person_id, ctx.now)
