@@ -231,12 +231,7 @@ class Charter:
     def counts_by_stakeholder(self) -> bool:
         """Whether any kind of poll has a threshold or a quorum that depends on stakeholder groups."""
         return any(
-            policy.group_threshold
-            or policy.group_quorum
-            or policy.groups
-            or policy.represented_groups
-            or policy.houses
-            or policy.methods[:1] == ("houses",)
+            policy.group_threshold or policy.group_quorum or policy.groups or policy.represented_groups or policy.houses
             for policy in (self.default_poll_policy, *self.policies_by_poll_kind.values())
         )
 

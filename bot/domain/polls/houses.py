@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from fractions import Fraction
 from typing import Final, Protocol, TypeVar
 
 from bot.domain.polls.methods import ABSTAIN, NO, YES
@@ -67,9 +66,6 @@ class HouseThreshold:
 
 HouseThresholds = tuple[HouseThreshold, ...]
 """Alternative thresholds, any of which carries a motion."""
-_MAJORITY_OF_SEATS: Final = Threshold(Fraction(1, 2), must_exceed=True, base=ThresholdBase.ELIGIBLE_VOTERS)
-MAJORITY_OF_EACH_HOUSE: Final[HouseThresholds] = (HouseThreshold(_MAJORITY_OF_SEATS, _MAJORITY_OF_SEATS),)
-"""More than half of the seats of each house, the GNSO Council's default (ICANN Bylaws, section 11.3(i))."""
 
 
 def list_failing_houses(alternatives: HouseThresholds, houses: Sequence[HouseVotesT]) -> tuple[HouseVotesT, ...]:

@@ -27,29 +27,21 @@ class VotingMethod(StrEnum):
     """The kind of ballot that a poll uses and the way it reaches a result."""
 
     VOTE = "vote"
-    """Yes, no or abstain, with a threshold."""
+    """Yes, no or abstain, with a threshold overall or in each house."""
     CHOICE = "choice"
     """Plurality: each voter selects one option. A tie has no winner."""
     APPROVAL = "approval"
     """Each voter approves any number of options, and the most approved wins. A tie has no winner."""
-    CONSENSUS = "consensus"
-    """Only an input. It stands for the method by which the group's rules find consensus."""
     CONSENT = "consent"
     """Agree, stand aside or object. One open objection blocks the proposal (Sociocracy 3.0)."""
-    LAZY_CONSENSUS = "lazy-consensus"
-    """Silence gives assent, so the proposal passes unless someone objects (Apache voting process)."""
     CONSENSUS_CALL = "call-for-consensus"
-    """Lazy consensus in a call issued by a facilitator, as in W3C working group charters."""
+    """Silence gives assent, so the proposal passes unless someone objects, as in Apache's lazy consensus."""
     ROUGH_CONSENSUS = "rough-consensus"
     """Anyone who cannot live with the proposal says why, and a facilitator determines consensus (RFC 7282)."""
     RANKED = "ranked"
     """Preferential ballots, counted by a `TallyMethod`."""
     SCORE = "score"
-    """Each voter gives each option 0 to 5 points, and the highest total wins. A tie has no winner."""
-    DOTS = "dots"
-    """Dot voting, which is only an input. It opens a score poll in which each voter has a budget of points."""
-    HOUSES = "houses"
-    """Yes, no or abstain, with a threshold in each house, as in the GNSO Council."""
+    """Each voter gives each option 0 to 5 points, or divides a budget of dots. The highest total wins."""
     AVAILABILITY = "availability"
     """A scheduling poll that shows who can attend at each time, and for how many it falls at night."""
     ANSWERS = "answers"
@@ -75,8 +67,6 @@ class VotingMethod(StrEnum):
         return self in _METHODS_WITH_THRESHOLD
 
 
-INPUT_ONLY_METHODS: Final = frozenset({VotingMethod.CONSENSUS, VotingMethod.DOTS})
-"""Shorthands that a proposer can choose. Each is replaced by a real method, so no poll or charter stores one."""
 OPEN_CALL_METHODS: Final = frozenset({VotingMethod.COMMENTS, VotingMethod.NOMINATIONS})
 """The methods of polls that are addressed to everyone, and so have no voter roll and no ballots."""
 
@@ -116,9 +106,7 @@ _METHODS_WITH_THRESHOLD: Final = frozenset(
         VotingMethod.VOTE,
         VotingMethod.CHOICE,
         VotingMethod.APPROVAL,
-        VotingMethod.CONSENSUS,
         VotingMethod.CONSENT,
-        VotingMethod.LAZY_CONSENSUS,
         VotingMethod.CONSENSUS_CALL,
     }
 )
@@ -129,16 +117,15 @@ _CONSENT_TRAITS: Final = MethodTraits(
     is_blocked_by_objection=True,
     can_be_secret=False,
 )
-_CALL_TRAITS: Final = replace(_CONSENT_TRAITS, fixed_choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True)
 
 _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
     VotingMethod.VOTE: MethodTraits(fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,)),
     VotingMethod.CHOICE: MethodTraits(BallotType.SINGLE_OPTION),
     VotingMethod.APPROVAL: MethodTraits(BallotType.MULTIPLE_OPTIONS),
-    VotingMethod.CONSENSUS: _CALL_TRAITS,
     VotingMethod.CONSENT: _CONSENT_TRAITS,
-    VotingMethod.LAZY_CONSENSUS: _CALL_TRAITS,
-    VotingMethod.CONSENSUS_CALL: _CALL_TRAITS,
+    VotingMethod.CONSENSUS_CALL: replace(
+        _CONSENT_TRAITS, fixed_choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True
+    ),
     VotingMethod.ROUGH_CONSENSUS: MethodTraits(
         fixed_choices=(CAN_LIVE_WITH, ABSTAIN, OBJECT),
         choices_in_favor=(CAN_LIVE_WITH,),
@@ -147,8 +134,6 @@ _TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
     ),
     VotingMethod.RANKED: MethodTraits(BallotType.RANKING),
     VotingMethod.SCORE: MethodTraits(BallotType.RATINGS),
-    VotingMethod.DOTS: MethodTraits(BallotType.RATINGS),
-    VotingMethod.HOUSES: MethodTraits(fixed_choices=(YES, NO, ABSTAIN), choices_in_favor=(YES,), can_be_secret=False),
     VotingMethod.AVAILABILITY: MethodTraits(BallotType.RATINGS, can_be_secret=False, is_decided_by_count=False),
     VotingMethod.ANSWERS: MethodTraits(
         fixed_choices=(ANSWER, ABSTAIN),

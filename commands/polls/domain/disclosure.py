@@ -47,8 +47,11 @@ _REASONS_ABOUT_SUPPORT: Final = (
 def can_keep_ballot_secret(rules: PollRules) -> bool:
     """Return whether an outcome under these rules leaves every vote uncertain, whatever the turnout.
 
-    It does not if a stakeholder threshold can need all of a group's votes, or if one vote is enough to meet it.
+    It does not in a vote by houses, if a stakeholder threshold can need all of a group's votes, or if one vote is
+    enough to meet it.
     """
+    if rules.house_thresholds:
+        return False
     threshold = rules.stakeholder_threshold
     if threshold is None:
         return True

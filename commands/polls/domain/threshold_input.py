@@ -26,6 +26,15 @@ def validate_threshold_text(text: str) -> str:
     raise ValueError(text)
 
 
+def is_threshold_by_house(text: str) -> bool:
+    """Return whether a valid threshold is one for each house, such as "2/3 each", instead of a single fraction."""
+    try:
+        Threshold.parse(text)
+    except ValueError:
+        return bool(text)
+    return False
+
+
 def parse_quorum_input(text: str) -> Fraction | int | Threshold:
     """Parse a quorum as a number of voters, a share, or a threshold such as "majority" or ">1/2".
 

@@ -21,14 +21,17 @@ from commands.polls.commands.opening import (
     DECIDE_MENU_SECTION,
     POLL_TYPES,
     VOTE_MENU_ITEM,
+    MethodChoice,
+    MethodShorthand,
     OpenPoll,
+    QuickBallot,
 )
 from commands.polls.domain.consensus import CONSENSUS_METHODS, needs_responses
 from commands.polls.permissions.proposing import can_propose
 from commands.polls.selectors.charter_limits import CharterLimits, get_charter_limits
 from commands.polls.services.opening.create import get_consensus_rules
 
-METHOD_LABELS: Final = {
+METHOD_LABELS: Final[dict[MethodChoice, Text]] = {
     VotingMethod.VOTE: Text("Yes or no"),
     VotingMethod.CHOICE: Text("Single choice"),
     VotingMethod.CONSENT: Text("Consent"),
@@ -37,31 +40,19 @@ METHOD_LABELS: Final = {
     VotingMethod.ANSWERS: Text("Written answers"),
     VotingMethod.APPROVAL: Text("Multiple choice"),
     VotingMethod.SCORE: Text("Scores"),
-    VotingMethod.DOTS: Text("Dot voting"),
-    VotingMethod.LAZY_CONSENSUS: Text("Lazy consensus"),
+    MethodShorthand.DOTS: Text("Dot voting"),
     VotingMethod.CONSENSUS_CALL: Text("Call for consensus"),
     VotingMethod.ROUGH_CONSENSUS: Text("Rough consensus"),
-    VotingMethod.HOUSES: Text("Vote by houses"),
 }
 """The most common first."""
 
 
-def _get_vote_method(limits: CharterLimits) -> VotingMethod:
-    """Return the method of the type "Vote": yes or no, unless the rules count votes only in another way."""
-    methods = (
-        VotingMethod.VOTE,
-        VotingMethod.HOUSES,
-        VotingMethod.RANKED,
-    )
-    return next(filter(limits.find_rules, methods), VotingMethod.VOTE)
-
-
-def get_usual_type(ctx: Context, limits: CharterLimits) -> VotingMethod:
+def get_usual_type(ctx: Context, limits: CharterLimits) -> MethodChoice:
     """Return the type that an empty form selects."""
     if not can_propose(ctx):
         return VotingMethod.CHOICE
-    usual = limits.find_default_method(()) or _get_vote_method(limits)
-    return VotingMethod.CONSENSUS if usual in CONSENSUS_METHODS else usual
+    usual = limits.find_default_method(()) or next(iter(limits.supported_methods), VotingMethod.VOTE)
+    return MethodShorthand.CONSENSUS if usual in CONSENSUS_METHODS else usual
 
 
 def format_non_binding_hint(limits: CharterLimits, method: VotingMethod) -> Text | None:
@@ -82,10 +73,8 @@ def customize_menu_item(ctx: Context, item: NewMenuItem) -> NewMenuItem | None:
         return None
     limits = get_charter_limits(ctx.tx, ctx.group.id, "", [])
     consensus = get_consensus_rules(ctx)
-    method = _get_vote_method(limits) if item is VOTE_MENU_ITEM else consensus.method
-    if item is VOTE_MENU_ITEM and method is not VotingMethod.VOTE:
-        item = replace(item, description=METHOD_LABELS[method], values=(("method", method.value),))
-    elif item is CONSENSUS_MENU_ITEM and (
+    method = VotingMethod.VOTE if item is VOTE_MENU_ITEM else consensus.method
+    if item is CONSENSUS_MENU_ITEM and (
         consensus.is_determined_by_facilitator or method is VotingMethod.ROUGH_CONSENSUS
     ):
         item = replace(item, description=Text("A facilitator will determine the outcome."))
@@ -104,17 +93,16 @@ def ask_for_type(ctx: Context) -> Reply | None:
 
 
 def list_type_choices(
-    ctx: Context, limits: CharterLimits, selected: VotingMethod, *, is_governed: bool
+    ctx: Context, limits: CharterLimits, selected: MethodChoice, *, is_governed: bool
 ) -> tuple[Suggestion, ...]:
     """List the types, and then any other method that is selected or that published rules name.
 
     `is_governed` says whether the charter governs the poll as it has been entered.
     """
-    methods = {
-        VotingMethod.VOTE: _get_vote_method(limits),
-        VotingMethod.CONSENSUS: get_consensus_rules(ctx, limits.poll_kind).method,
+    consensus = get_consensus_rules(ctx, limits.poll_kind).method
+    labels = {
+        consensus if item is CONSENSUS_MENU_ITEM else poll_type: item.title for poll_type, item in POLL_TYPES.items()
     }
-    labels = {methods.get(poll_type, poll_type): item.title for poll_type, item in POLL_TYPES.items()}
     if selected is VotingMethod.CHOICE and is_governed:
         labels[selected] = Text("Vote on options")
     is_default = limits.charter.get_setting_citation("methods", limits.poll_kind).startswith(DEFAULT_CITATION_PREFIX)
@@ -123,13 +111,19 @@ def list_type_choices(
     return tuple(Suggestion(method, label) for method, label in labels.items())
 
 
-def make_ballot_field(limits: CharterLimits, selected: VotingMethod) -> FormField:
+def make_ballot_field(limits: CharterLimits, selected: MethodChoice) -> FormField:
     """Make a quick poll's field "People choose", without a method that the rules reserve for decisions."""
-    choices = tuple(
-        Suggestion(ballot, label)
-        for ballot, label in BALLOT_PARAM.labels
-        if ballot == selected or not (rules := limits.find_rules(VotingMethod(ballot))) or rules.can_be_informal
-    )
+    choices = []
+    for ballot, label in BALLOT_PARAM.labels:
+        rules = limits.find_rules(VotingMethod.SCORE if ballot is QuickBallot.DOTS else VotingMethod(ballot))
+        if ballot == selected or rules is None or rules.can_be_informal:
+            choices.append(Suggestion(ballot, label))
     return FormField(
-        "ballot", BALLOT_PARAM.description, FieldType.SELECT, choices=choices, value=selected, required=True, section=1
+        "ballot",
+        BALLOT_PARAM.description,
+        FieldType.SELECT,
+        choices=tuple(choices),
+        value=selected,
+        required=True,
+        section=1,
     )

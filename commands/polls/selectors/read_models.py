@@ -114,7 +114,7 @@ def make_summary(
     )
     # A cancelled poll keeps its count only if the votes were already visible.
     has_count = state is not PollState.CANCELLED or poll.has_result
-    method_label = _METHOD_LABELS[VotingMethod.DOTS if poll.rules.budget else poll.method]
+    method_label = Text("dot voting") if poll.rules.budget else _METHOD_LABELS[poll.method]
     agreement = None
     if poll.is_record:
         method_label = Text("Already agreed")

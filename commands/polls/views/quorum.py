@@ -88,7 +88,7 @@ def format_roll_quorum_phrase(quorum: Threshold) -> LazyText:
 
 def describe_how_abstentions_count(rules: PollRules) -> LazyText | None:
     """Describe how abstentions count in a yes/no vote. The result is None where that does not apply."""
-    if rules.method is not VotingMethod.VOTE or rules.threshold is None:
+    if rules.method is not VotingMethod.VOTE or rules.threshold is None or rules.house_thresholds:
         return None
     match rules.threshold.base:
         case ThresholdBase.FOR_AND_AGAINST:

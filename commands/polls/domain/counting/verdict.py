@@ -248,9 +248,7 @@ def _reach_verdict(count: _Count, election_result: ElectionResult | None) -> Ver
         return _make_election_verdict(count, election_result)
     if not count.rules.method.traits.is_decided_by_count:
         return count.make_verdict(ResultReason.NEEDS_DETERMINATION)
-    if count.rules.method is VotingMethod.HOUSES:
-        return _make_houses_verdict(count)
-    for check in (_check_stakeholder_threshold, _check_votes_in_favor, _check_majority):
+    for check in (_check_houses, _check_stakeholder_threshold, _check_votes_in_favor, _check_majority):
         if verdict := check(count):
             return verdict
     return _make_passing_verdict(count)
@@ -391,13 +389,15 @@ def _make_election_verdict(count: _Count, election: ElectionResult) -> Verdict:
     )
 
 
-def _make_houses_verdict(count: _Count) -> Verdict:
+def _check_houses(count: _Count) -> Verdict | None:
+    if not count.rules.house_thresholds:
+        return None
     houses = [row for row in count.tested_rows if row.stakeholder_name and row.eligible_count]
     if not houses:
         return _make_groups_verdict(count, (), 0)
     if failing_houses := list_failing_houses(count.rules.house_thresholds, houses):
         return _make_groups_verdict(count, failing_houses, len(houses))
-    return count.make_verdict(ResultReason.PASSED)
+    return None
 
 
 def _make_groups_verdict(
