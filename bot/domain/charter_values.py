@@ -149,44 +149,6 @@ def _parse_positive_int(value: Any) -> int:
     return value
 
 
-_RATIO: Final = r"([0-9]{1,3}) ?: ?([1-9][0-9]{0,2})"
-
-
-def parse_ratio(text: str) -> Fraction:
-    """Parse a majority ratio.
-
-    Args:
-        text: Two whole numbers with a colon, such as "3:1".
-
-    Returns:
-        Their quotient.
-
-    Raises:
-        ValueError: The text is not a ratio of at least 1:1.
-    """
-    match = re.fullmatch(_RATIO, text.strip())
-    ratio = Fraction(int(match[1]), int(match[2])) if match else Fraction(0)
-    if ratio < 1:
-        raise ValueError("is a ratio of at least 1:1, such as: 3:1")
-    return ratio
-
-
-def format_ratio(ratio: Fraction) -> str:
-    """Format a majority ratio for `parse_ratio`.
-
-    Args:
-        ratio: The quotient.
-
-    Returns:
-        Text such as "3:1".
-    """
-    return f"{ratio.numerator}:{ratio.denominator}"
-
-
-def _normalize_ratio(value: Any) -> str:
-    return format_ratio(parse_ratio(_parse_text(value)))
-
-
 def _parse_bool(value: Any) -> bool:
     if value not in (True, False, "yes", "no"):
         raise ValueError("is yes or no")
@@ -266,6 +228,5 @@ SETTING_PARSERS_BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
 SPECIAL_SETTING_PARSERS_BY_NAME: Final[Mapping[str, Callable[[Any], Any]]] = {
     "visibility": _make_choice_parser("open", "after", "secret"),
     "proposer_role": _make_choice_parser("member", "facilitator"),
-    "ratio": _normalize_ratio,
 }
 """The parsers for individual settings, which take precedence over `SETTING_PARSERS_BY_TYPE`."""

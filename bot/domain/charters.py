@@ -85,8 +85,6 @@ class PollPolicy:
     """The affiliation cap: the maximum number of votes that count for one organisation."""
     tally_method: str = ""
     """The counting rule for ranked ballots."""
-    ratio: str = ""
-    """The majority by which an option must defeat the default option, such as "3:1"."""
     min_votes_for: int | None = None
     """The minimum number of votes in favour."""
     max_share_abstaining: Fraction | None = None
@@ -173,7 +171,6 @@ VOTE_COUNTING_SETTING_NAMES: Final = (
     "groups",
     "affiliation_cap",
     "tally_method",
-    "ratio",
     "min_votes_for",
     "max_share_abstaining",
     "roll_quorum",

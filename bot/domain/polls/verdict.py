@@ -51,8 +51,6 @@ class ResultReason(StrEnum):
     """`option_totals` lists the options with their points, winner first."""
     WON_BY_RANKING = "won_by_ranking"
     """`option_totals` lists the options in order, of which the first `winner_count` are elected."""
-    DEFAULT_OPTION_WON = "default_option_won"
-    """Debian method: the default option won. `comparisons_with_default` compares each option with it."""
     MEETING_TIME_SUGGESTED = "meeting_time_suggested"
     """`option_totals` holds the suggested or chosen slot and how many can attend. It is empty if nobody can."""
     NONE_APPROVED = "none_approved"
@@ -109,8 +107,6 @@ class Verdict:
     """Whether the group threshold is a simple majority."""
     option_totals: tuple[tuple[str, int | None], ...] = ()
     """Option keys such as `#2`, each with its votes or points, or None in a ranked poll or if withheld."""
-    comparisons_with_default: tuple[tuple[str, int, int], ...] = ()
-    """Debian method: each option with the ballots that rank it above and below the default option."""
     winner_count: int = 0
     """The number of leading entries in `option_totals` that won."""
 

@@ -80,8 +80,7 @@ class InvalidOptionsError(ValueError):
 def validate_options(options: Sequence[str], ballot_type: BallotType = BallotType.SINGLE_OPTION) -> None:
     """Check, before a poll opens, that voters can refer to each option unambiguously.
 
-    Labels cannot contain `|`, nor `>` or `=` if ballots are written as `A > B = C` or `A=3`. Custom labels
-    for the steps of a scale cannot be numbers.
+    Labels cannot contain `|`, nor `>` or `=` if ballots are written as `A > B = C` or `A=3`.
 
     Raises:
         InvalidOptionsError: A label is blank, reserved or a duplicate, or there are fewer than two.
@@ -89,8 +88,7 @@ def validate_options(options: Sequence[str], ballot_type: BallotType = BallotTyp
     separators = {"|", ">", "="} if ballot_type in (BallotType.RANKING, BallotType.RATINGS) else {"|"}
     if blank := tuple(label for label in options if not normalize_label(label)):
         raise InvalidOptionsError(OptionsErrorCode.BLANK, blank)
-    number_pattern = _STEP if ballot_type is BallotType.FIXED_CHOICE else _OPTION_KEY
-    if reserved := tuple(label for label in options if separators & {*label} or _is_read_as(number_pattern, label)):
+    if reserved := tuple(label for label in options if separators & {*label} or _is_read_as(_OPTION_KEY, label)):
         raise InvalidOptionsError(OptionsErrorCode.RESERVED_SYNTAX, reserved)
     normalized = [normalize_label(label) for label in options]
     if duplicates := tuple(label for label, key in zip(options, normalized, strict=True) if normalized.count(key) > 1):
@@ -279,7 +277,6 @@ _ABSTENTION: Final = re.compile(
 )
 _AND: Final = r"\s(?:{and}|&)\s"
 _DIGITS: Final = r"[0-9]{1,4}"
-_STEP: Final = re.compile(r"(?:#|step[- ])?[0-9]{1,4}")
 
 
 _YES_NO_KEYWORDS: Final = {

@@ -39,5 +39,4 @@ _WEAKNESS_TESTS: Final[Mapping[str, Callable[[Any, Any], Any]]] = {
     "max_share_abstaining": gt,
     "whole_roll_quorum": _is_weaker_threshold,
     "max_votes_per_affiliation": lambda proposed, required: required > 0 and not 0 < proposed <= required,
-    "supermajority_ratio": lt,
 }

@@ -3,21 +3,20 @@
 from fractions import Fraction
 from typing import Final
 
-from bot.domain.charter_values import parse_ratio
 from bot.domain.polls.houses import parse_house_thresholds
 from bot.domain.polls.thresholds import Threshold, parse_share
 from bot.i18n.input_words import compile_localized_pattern
 
 
 def validate_threshold_text(text: str) -> str:
-    """Return the text unchanged if it is a threshold, a set of house thresholds or a supermajority ratio.
+    """Return the text unchanged if it is a threshold or a set of house thresholds.
 
-    Which of these applies depends on the voting method, so the text is interpreted later.
+    Whether it suits the voting method is checked later.
 
     Raises:
-        ValueError: The text is none of them.
+        ValueError: The text is neither.
     """
-    for parse in (Threshold.parse, parse_house_thresholds, parse_ratio):
+    for parse in (Threshold.parse, parse_house_thresholds):
         try:
             parse(text)
         except ValueError:

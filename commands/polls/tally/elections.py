@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from fractions import Fraction
 
 from bot.errors import CommandError, ErrorCode
 from bot.frozen import frozen
@@ -11,18 +10,6 @@ from bot.i18n import LazyText, Text, join_and, to_text, verbatim_text
 
 RankingTiers = tuple[tuple[int, ...], ...]
 """A ranking of option indexes, best first. Options in one tier rank equally, and omitted options rank last."""
-
-
-@frozen
-class CountOptions:
-    """The parameters that some counting rules need in addition to the ballots. None or empty means unspecified."""
-
-    default_option_index: int | None = None
-    """The index of the default option, "none of the above" (`debian`)."""
-    eligible_voter_count: int | None = None
-    """The number of eligible voters, from which the quorum is calculated (`debian`)."""
-    majority_ratios: tuple[tuple[int, Fraction], ...] = ()
-    """Pairs of an option index and the ratio by which it must defeat the default option: 3 for 3:1 (`debian`)."""
 
 
 @frozen
@@ -34,7 +21,6 @@ class BallotSet:
     """Each distinct ranking with the number of times it was cast."""
     seat_count: int = 1
     withdrawn_indexes: frozenset[int] = frozenset()
-    count_options: CountOptions = CountOptions()
 
     def format_options(self, *options: int) -> LazyText:
         """Format the names of the given options as a list for use in a sentence."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Final
 
 from bot.domain.polls.poll_rules import TallyMethod
-from commands.polls.tally.debian import count_debian
 from commands.polls.tally.elections import BallotSet, make_preference_profile
 from commands.polls.tally.instant_runoff import count_instant_runoff
 from commands.polls.tally.outcomes import Tally
@@ -15,7 +14,6 @@ from commands.polls.tally.scottish_stv import count_scottish_stv
 _COUNT_FUNCTIONS: Final = {
     TallyMethod.IRV: count_instant_runoff,
     TallyMethod.SCHULZE: count_schulze,
-    TallyMethod.DEBIAN: count_debian,
     TallyMethod.SCOTTISH_STV: count_scottish_stv,
 }
 

@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from enum import StrEnum
 from fractions import Fraction
 from itertools import combinations
-from typing import Literal
 
 from bot.frozen import frozen
 
@@ -97,29 +96,7 @@ class StrongestPaths:
     path_strengths: OptionMatrix
 
 
-@frozen
-class DroppedOption:
-    """Debian method: an option that missed the quorum or the required majority over the default option.
-
-    The votes are the numbers of ballots that rank it above and below the default option.
-    """
-
-    option_index: int
-    failed_requirement: Literal["quorum", "majority"]
-    votes_above_default: int
-    votes_below_default: int
-    required_quorum_or_ratio: VoteCount
-
-
-@frozen
-class SchwartzRound:
-    """Debian method: a Schwartz set and its weakest defeats, which are dropped. The final set has none."""
-
-    schwartz_set: tuple[int, ...]
-    dropped_defeats: tuple[PairwiseResult, ...]
-
-
-TallyRound = TransferRound | PairwiseMatrix | StrongestPaths | DroppedOption | SchwartzRound
+TallyRound = TransferRound | PairwiseMatrix | StrongestPaths
 
 
 class TieSubject(StrEnum):

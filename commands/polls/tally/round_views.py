@@ -7,15 +7,13 @@ from decimal import Decimal
 from itertools import combinations
 from typing import assert_never
 
-from bot.blocks import Block, FieldList, Heading, Paragraph, Table
+from bot.blocks import Block, FieldList, Heading, Table
 from bot.i18n import Code, LazyText, Text, TextArg, to_text
 from commands.polls.tally.elections import BallotSet
 from commands.polls.tally.outcomes import (
-    DroppedOption,
     PairwiseMatrix,
     PairwiseResult,
     RoundAction,
-    SchwartzRound,
     StrongestPaths,
     TallyRound,
     TransferRound,
@@ -40,24 +38,6 @@ def render_rounds(election: BallotSet, rounds: Iterable[TallyRound]) -> Iterator
                     (Text("Path"), Text("Path strength"), Text("Strength of the opposite path")),
                     _iter_path_rows(election, tally_round),
                 )
-            case DroppedOption():
-                yield Paragraph(_format_dropped_option(election, tally_round))
-            case SchwartzRound(schwartz_set, dropped):
-                yield Paragraph(
-                    Text(
-                        "Options that no option outside this set defeats (Schwartz set): {options}.",
-                        options=election.format_options(*schwartz_set),
-                    )
-                )
-                for pair in dropped:
-                    score = _format_pair_with_votes(election, pair)
-                    yield Paragraph(
-                        Text(
-                            "The weakest defeat within the unbeaten group of options (Schwartz set) was"
-                            " disregarded: {pair}.",
-                            pair=score,
-                        )
-                    )
             case _:
                 assert_never(tally_round)
 
@@ -127,15 +107,6 @@ def _format_pair(election: BallotSet, pair: PairwiseResult) -> LazyText:
     return Text("{winner} beats {loser}", winner=winner, loser=loser)
 
 
-def _format_pair_with_votes(election: BallotSet, pair: PairwiseResult) -> LazyText:
-    return Text(
-        "{pair}, {votes} to {against}",
-        pair=_format_pair(election, pair),
-        votes=pair.winner_votes,
-        against=pair.loser_votes,
-    )
-
-
 def _iter_path_rows(election: BallotSet, paths: StrongestPaths) -> Iterator[tuple[LazyText, int, int]]:
     """Yield the path strengths between each pair of options, in the stronger direction first."""
     for option, other in combinations(paths.path_strengths, 2):
@@ -144,33 +115,6 @@ def _iter_path_rows(election: BallotSet, paths: StrongestPaths) -> Iterator[tupl
         first, second = (option, other) if forward >= backward else (other, option)
         path = Text("{one} to {other}", one=election.format_options(first), other=election.format_options(second))
         yield path, max(forward, backward), min(forward, backward)
-
-
-def _format_dropped_option(election: BallotSet, dropped: DroppedOption) -> LazyText:
-    args: dict[str, TextArg] = {
-        "option": election.format_options(dropped.option_index),
-        "votes": dropped.votes_above_default,
-    }
-    if dropped.failed_requirement == "quorum":
-        return Text(
-            "{option} does not meet the quorum: {needed} ballots must rank it above the default option,"
-            " but only {votes} did.",
-            needed=dropped.required_quorum_or_ratio,
-            **args,
-        )
-    if dropped.required_quorum_or_ratio == 1:
-        return Text(
-            "{option} does not defeat the default option ({votes} votes to {against}).",
-            against=dropped.votes_below_default,
-            **args,
-        )
-    return Text(
-        "{option} received {votes} votes to {against} against the default option, short of the required"
-        " {ratio} to 1 majority.",
-        ratio=dropped.required_quorum_or_ratio,
-        against=dropped.votes_below_default,
-        **args,
-    )
 
 
 def _format_vote_count(value: VoteCount) -> TextArg:

@@ -48,10 +48,8 @@ def format_determination(decision: Decision) -> LazyText:
     """Format a consensus level with its effect: "Rough consensus for CBOR", "Adopted, with dissent"."""
     assert decision.outcome is not None, "the outcome was declared"
     label = format_consensus_level(decision.outcome)
-    # A casting vote names the winner, and some levels imply their effect.
-    if decision.outcome in decision.winning_options or (
-        is_adopting_designation(decision.outcome) is decision.is_adopted and not decision.winning_options
-    ):
+    # Some levels imply their effect.
+    if is_adopting_designation(decision.outcome) is decision.is_adopted and not decision.winning_options:
         return label
     if decision.outcome == "dissent" and decision.is_adopted:
         return Text(

@@ -7,7 +7,7 @@ from fractions import Fraction
 
 from bot.domain.charter_values import QuorumRule, format_duration
 from bot.domain.polls.methods import VotingMethod
-from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod
+from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.thresholds import Threshold, ThresholdBase
 from bot.i18n import LazyText, Plural, Text
 from commands.polls.domain.counting.quorum import count_quorum
@@ -34,8 +34,6 @@ def describe_quorum_rules(rules: PollRules, turnout: QuorumRule | None) -> list[
         sentences.append(Text("At least half of the members must vote."))
     elif turnout:
         sentences.append(Text("At least {share} of the members must vote.", share=turnout.required_share_of_members))
-    if rules.tally_method is TallyMethod.DEBIAN:
-        sentences.append(Text("Each option needs a quorum of voters who rank it above the default option."))
     if rules.min_stakeholder_groups:
         sentences.append(
             Plural(

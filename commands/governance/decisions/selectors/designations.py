@@ -34,13 +34,8 @@ NOT_ADOPTED_MEANING = "not adopted"
 
 
 def list_consensus_designations(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
-    """List the designations that the poll's rules allow, or the tied options after a tie.
-
-    If the rules name none, `DEFAULT_DESIGNATIONS` apply.
-    """
-    return (
-        determination.list_casting_vote_options(poll) or get_poll_policy(tx, poll).designations or DEFAULT_DESIGNATIONS
-    )
+    """List the designations that the poll's rules allow, which are `DEFAULT_DESIGNATIONS` if they name none."""
+    return get_poll_policy(tx, poll).designations or DEFAULT_DESIGNATIONS
 
 
 def get_allowed_outcomes(tx: UnitOfWork, poll: Poll) -> dict[str, list[str]]:
@@ -116,12 +111,8 @@ def parse_outcome(ctx: Context, poll: Poll, raw: str, raw_meaning: str) -> Deter
 def _parse_meaning(poll: Poll, designation: str, raw_meaning: str) -> DeterminedOutcome:
     choices = determination.list_possible_designation_outcomes(poll, designation)
     if not choices:
-        has_casting_vote = designation in determination.list_casting_vote_options(poll)
-        winners = (designation,) if has_casting_vote else ()
         return DeterminedOutcome(
-            designation,
-            is_adopted=has_casting_vote or is_adopting_designation(designation) is True,
-            winning_options=winners,
+            designation, is_adopted=is_adopting_designation(designation) is True, winning_options=()
         )
     by_label = {
         normalize_name(label): choice

@@ -31,7 +31,6 @@ def export_ballots(
     question: str,
     options: Sequence[str],
     rules: PollRules,
-    eligible_voters: int,
     votes: Iterable[tuple[str, str, int]],
 ) -> BallotExport | None:
     """Export ranked ballots as a BLT file.
@@ -41,7 +40,6 @@ def export_ballots(
         question: The title of the BLT file.
         options: The option labels.
         rules: The poll's rules.
-        eligible_voters: The size of the voter roll, for Debian's quorum.
         votes: Tuples of voter name, stored choice and number of ballots. Names are empty in a secret poll.
 
     Returns:
@@ -53,7 +51,7 @@ def export_ballots(
     ranking_counts = Counter[str]()
     for _, choice, number in cast:
         ranking_counts[choice] += number
-    ballot_set = make_ballot_set(rules, options, eligible_voters, ranking_counts.items())
+    ballot_set = make_ballot_set(rules, options, ranking_counts.items())
     rankings = [(name, number, Ranking.parse(choice).tiers) for name, choice, number in cast]
     content = format_blt(options, rules.seat_count, question, rankings, ballot_set.withdrawn_indexes)
     tally = count_ballots(ballot_set, rules.tally_method or TallyMethod.IRV)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
 
 from bot.domain.polls.choices import Ranking, format_option_key
 from bot.domain.polls.poll_rules import PollRules, TallyMethod
@@ -11,11 +10,10 @@ from bot.errors import CommandError
 from bot.frozen import frozen
 from commands.polls.tally.elections import (
     BallotSet,
-    CountOptions,
     make_preference_profile,
 )
 from commands.polls.tally.methods import count_ballots
-from commands.polls.tally.outcomes import PairwiseMatrix, Tally, TransferRound
+from commands.polls.tally.outcomes import Tally, TransferRound
 from commands.polls.tally.pairwise import make_pairwise_matrix
 
 
@@ -29,16 +27,11 @@ class ElectionResult:
     """The options that tie for the remaining seats."""
     runner_up_keys: tuple[str, ...] = ()
     """The options that were not elected, best first, if the method ranks them."""
-    votes_versus_default_option: tuple[tuple[str, int, int], ...] = ()
-    """Debian method: each option with the ballots that rank it above and below the default option, best first."""
-    has_default_option_won: bool = False
-    """Whether the Debian method's default option won, so that nothing is adopted."""
 
 
 def count_election(
     rules: PollRules,
     options: Sequence[str],
-    eligible_voters: int,
     ranking_counts: Iterable[tuple[str, int]],
 ) -> ElectionResult:
     """Count ranked ballots by the poll's tally method.
@@ -46,10 +39,9 @@ def count_election(
     Args:
         rules: The poll's rules.
         options: The option labels.
-        eligible_voters: The size of the voter roll, for Debian's quorum.
         ranking_counts: Each ranking as a stored choice, with its number of ballots.
     """
-    ballot_set = make_ballot_set(rules, options, eligible_voters, ranking_counts)
+    ballot_set = make_ballot_set(rules, options, ranking_counts)
     candidates = tuple(map(format_option_key, ballot_set.active_option_indexes))
     try:
         tally = count_ballots(ballot_set, rules.tally_method or TallyMethod.IRV)
@@ -63,15 +55,7 @@ def count_election(
     )
     runners_up = tuple(option for option in map(format_option_key, _rank_options(tally)) if option not in winners)
     tied = tuple(map(format_option_key, tally.tied_options))
-    if rules.tally_method is not TallyMethod.DEBIAN:
-        return ElectionResult(winners, tied, runners_up)
-    return ElectionResult(
-        winners,
-        tied,
-        runners_up,
-        _compare_with_default(tally),
-        has_default_option_won=winners == candidates[-1:],
-    )
+    return ElectionResult(winners, tied, runners_up)
 
 
 def _fill_seats(order: Sequence[Sequence[int]], rules: PollRules) -> ElectionResult:
@@ -104,7 +88,7 @@ def list_pairwise_results(
     Options are zero-based indexes. Withdrawn options are left out. The list is empty if no ballot ranks an option.
     """
     try:
-        profile = make_preference_profile(make_ballot_set(rules, options, 0, ranking_counts))
+        profile = make_preference_profile(make_ballot_set(rules, options, ranking_counts))
     except CommandError:  # Nobody ranked anything.
         return ()
     return tuple(
@@ -113,32 +97,16 @@ def list_pairwise_results(
     )
 
 
-def _compare_with_default(tally: Tally) -> tuple[tuple[str, int, int], ...]:
-    """Compare each option with the default option, which is the last one."""
-    (pairs,) = (round_.preference_counts for round_ in tally.rounds if isinstance(round_, PairwiseMatrix))
-    *options, default = pairs
-    comparisons = [(format_option_key(option), pairs[option][default], pairs[default][option]) for option in options]
-    return tuple(sorted(comparisons, key=lambda pair: (-pair[1], pair[2])))
-
-
 def make_ballot_set(
     rules: PollRules,
     options: Sequence[str],
-    eligible_voters: int,
     ranking_counts: Iterable[tuple[str, int]],
 ) -> BallotSet:
     """Build a ballot set from stored rankings and their frequencies."""
     ballots = {tiers: number for choice, number in sorted(ranking_counts) if (tiers := Ranking.parse(choice).tiers)}
-    count_options = CountOptions()
-    if rules.tally_method is TallyMethod.DEBIAN:
-        default = len(options) - 1
-        count_options = CountOptions(default_option_index=default, eligible_voter_count=eligible_voters)
-        if rules.supermajority_ratio > 1:
-            ratios = tuple((option, rules.supermajority_ratio) for option in range(default))
-            count_options = replace(count_options, majority_ratios=ratios)
     withdrawn = frozenset(number - 1 for number in rules.withdrawn_option_numbers)
     seats = 1 if rules.tally_method is TallyMethod.SCHULZE else min(rules.seat_count, len(options) - len(withdrawn))
-    return BallotSet(tuple(options), ballots, seats, withdrawn, count_options=count_options)
+    return BallotSet(tuple(options), ballots, seats, withdrawn)
 
 
 def _rank_options(tally: Tally) -> tuple[int, ...]:

@@ -14,10 +14,9 @@ from typing import Final
 
 from bot.domain.charter_values import MIN_VOTERS_FOR_DECISION, QuorumRule
 from bot.domain.polls.methods import AGREE, OBJECT
-from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod, count_votes_needed_for_quorum
+from bot.domain.polls.poll_rules import PollRules, RollSize, count_votes_needed_for_quorum
 from bot.domain.polls.results import ResultRow
 from bot.frozen import frozen
-from commands.polls.tally.debian import calculate_debian_quorum
 
 _SMALL_GROUP_SIZE: Final = 4 * MIN_VOTERS_FOR_DECISION
 """The largest group in which a quarter of the members is no more than `MIN_VOTERS_FOR_DECISION`."""
@@ -66,11 +65,6 @@ def with_decision_quorum(rules: PollRules, rule: QuorumRule, voter_count: int) -
     return replace(rules, decision_quorum=initial, reduced_decision_quorum=reduced)
 
 
-def count_tally_quorum(rules: PollRules, eligible_count: int) -> int:
-    """Return the quorum of the tally method itself, or 0 if it has none."""
-    return calculate_debian_quorum(eligible_count) if rules.tally_method is TallyMethod.DEBIAN else 0
-
-
 def count_quorum(rules: PollRules, roll: RollSize, decision_quorum: int) -> int:
     """Return the fewest votes that meet all of a poll's quorums. This is the figure that people are shown.
 
@@ -79,7 +73,7 @@ def count_quorum(rules: PollRules, roll: RollSize, decision_quorum: int) -> int:
         roll: The size of the whole roll.
         decision_quorum: The decision quorum that applies, as `calculate_effective_quorum` returns it.
     """
-    return max(decision_quorum, rules.count_result_quorum(roll), count_tally_quorum(rules, roll.eligible_count))
+    return max(decision_quorum, rules.count_result_quorum(roll))
 
 
 def count_quorum_of_result(rules: PollRules, overall: ResultRow) -> int:

@@ -11,7 +11,7 @@ from dataclasses import replace
 from bot.domain.polls.choices import format_option_key
 from bot.domain.polls.houses import list_failing_houses
 from bot.domain.polls.methods import ABSTAIN, NEUTRAL_CHOICES, NO, OBJECT, YES, VotingMethod
-from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod
+from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.results import BallotCount, ObjectionCounts, PollResult, ResultRow
 from bot.domain.polls.thresholds import MAJORITY, Threshold, ThresholdBase
 from bot.domain.polls.verdict import ResultReason, Verdict
@@ -80,9 +80,7 @@ def count_poll(
         objections = ObjectionCounts(overall.count(OBJECT))
     election_result = None
     if rules.method is VotingMethod.RANKED:
-        election_result = count_election(
-            rules, options, overall.eligible_count, totals.count_rankings(rules, ballot_counts)
-        )
+        election_result = count_election(rules, options, totals.count_rankings(rules, ballot_counts))
     result = determine_result(rules, overall, group_rows, merged_row, objections, election_result=election_result)
     if rules.publishes_anonymous_ballots:
         return replace(result, published_ballots=totals.count_rankings(rules, ballot_counts))
@@ -141,18 +139,6 @@ def determine_result(
         winners = election_result.winner_keys
     passed = verdict.reason in _PASSING_REASONS and overall.voted_count >= overall.decision_quorum
     return PollResult(rules.method, passed, winners, verdict, overall, group_rows, merged_row)
-
-
-def needs_determination_by_person(rules: PollRules, result: PollResult) -> bool:
-    """Return whether a person must determine the outcome.
-
-    This applies where the votes only inform a facilitator, and to a tie that is broken by a casting vote
-    (Debian Constitution, section A.5.8).
-    """
-    reason = result.verdict.reason
-    return reason is ResultReason.NEEDS_DETERMINATION or (
-        reason is ResultReason.TIE and rules.tally_method is TallyMethod.DEBIAN
-    )
 
 
 def _list_leaders(method: VotingMethod, overall: ResultRow) -> tuple[str, ...]:
@@ -378,13 +364,10 @@ def _make_election_verdict(count: _Count, election: ElectionResult) -> Verdict:
         return replace(
             count.make_verdict(ResultReason.TIE),
             option_totals=tuple((option, 0 if is_blank else None) for option in election.tied_keys),
-            comparisons_with_default=election.votes_versus_default_option,
         )
-    reason = ResultReason.DEFAULT_OPTION_WON if election.has_default_option_won else ResultReason.WON_BY_RANKING
     return replace(
-        count.make_verdict(reason),
+        count.make_verdict(ResultReason.WON_BY_RANKING),
         option_totals=tuple((option, None) for option in election.winner_keys + election.runner_up_keys),
-        comparisons_with_default=election.votes_versus_default_option,
         winner_count=len(election.winner_keys),
     )
 
