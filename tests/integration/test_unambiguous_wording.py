@@ -12,11 +12,9 @@ from bot.contracts.interactions import UserLocale
 from bot.i18n import Text
 from bot.rendering import phrases
 from bot.rendering.formatter import Markup, PlainMarkup, format_text
-from bot.rendering.plain_text import render_plain_text
 from commands import FEATURES
 from commands.community.groups.commands import CharterPresetChoice
 from commands.governance.charters.selectors import load_presets
-from tests.support.chat.cards import read_turnout
 from tests.support.harness import World
 from tests.support.scenarios.consensus_group import GNSO
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
@@ -91,19 +89,6 @@ async def test_balanced_poll_says_that_only_one_stakeholder_group_voted(world: W
         await person.send("/vote P-1 yes")
     outcome = (await world.advance(days=7)).get_poll_outcome()
     assert "Only one stakeholder group voted: government." in outcome
-
-
-async def test_debian_rules_name_one_quorum(world: World) -> None:
-    people = await create_group(world, members={f"m{letter}": GOVERNMENT for letter in "abcdefghijklmnopq"})
-    await people[0].send('/poll open "Which?" method:ranked rule:debian options:"A | B"')
-    for person in people[:5]:
-        await person.send("/vote P-1 1 > 2")
-    await world.advance(minutes=5)
-    card = render_plain_text(world.get_message("P-1").blocks, UserLocale())
-    assert read_turnout(card) == (5, 17)
-    assert "At least 7 voters" in card
-    assert "quorum" not in card
-    assert re.findall(r"At least (\d+)", (await people[0].send("/poll show P-1")).text) == ["7"]
 
 
 async def test_comment_that_delays_the_outcome_says_so(world: World) -> None:

@@ -32,17 +32,17 @@ async def test_redelivered_selection_after_restart_is_applied_once(
 async def test_invalid_selection_gets_private_response(
     discord_bot: DiscordHarness, ana: DiscordUser, caplog: Any
 ) -> None:
-    await ana.run_line('poll "How?" method:gradients')
+    await ana.run_line('poll "How?" options:"A | B | C | D | E | F | G | H | I | J | K" binding:yes')
     card = await discord_bot.wait_for_message("How?")
     custom_id = get_select(card)["custom_id"]
-    stranger = await discord_bot.add_user("ben").select_options("4, abstain", on=card)
+    stranger = await discord_bot.add_user("ben").select_options("D", on=card)
     assert "Which stakeholder group do you represent?" in get_text(stranger.data), stranger.data
     for forged_id, values in (
-        (custom_id, ["step-9"]),
+        (custom_id, ["#99"]),
         (custom_id, []),
-        (custom_id, ["step-1", "step-2"]),
-        (custom_id.replace("group=1", "group=2"), ["step-4"]),
-        ("1~poll.vote~group=1", ["step-4"]),
+        (custom_id, ["#1", "#2"]),
+        (custom_id.replace("group=1", "group=2"), ["#4"]),
+        ("1~poll.vote~group=1", ["#4"]),
         ("1~clock.thing~poll", ["x"]),
         ("nothing~of~ours", ["x"]),
     ):

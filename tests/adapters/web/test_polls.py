@@ -33,7 +33,6 @@ BALLOTS = {
     f"{OPTIONS} method:approval": {"f-choice": "#3"},
     f"{OPTIONS} method:ranked": {"f-choice 1": "#3", "f-choice 2": "#1"},
     f"{OPTIONS} method:score": {"f-choice 1": "#1=5", "f-choice 2": "#2=0", "f-choice 3": "#3=2"},
-    f"{OPTIONS} method:hum": {"f-choice 1": "#1=loud", "f-choice 2": "#2=none", "f-choice 3": "#3=soft"},
     'options:"2027-05-03 10:00, 2027-05-04 23:00" method:availability': {
         "f-choice 1": "#1=maybe",
         "f-choice 2": "#2=yes",
@@ -47,7 +46,7 @@ BALLOTS = {
         "",
         "votes:secret",
         f"{OPTIONS} binding:yes",
-        *(f"method:{name}" for name in ("consent", "gradients", "fist", "lazy-consensus", "rough-consensus")),
+        *(f"method:{name}" for name in ("consent", "lazy-consensus", "rough-consensus")),
     ],
 )
 async def test_one_tap_casts_a_single_choice(site: Site, amina: WebClient, settings: str) -> None:
@@ -81,8 +80,7 @@ async def test_member_votes_on_the_page(site: Site, amina: WebClient, settings: 
 
     page = await amina.click("Vote" if "approval" in settings else "Submit vote", page, **BALLOTS[settings])
     assert "/harmattan/P-1?flash=" in page.url, page.visible_text
-    if "hum" not in settings:
-        assert list_selected(page.text) == [*BALLOTS[settings].values()]
+    assert list_selected(page.text) == [*BALLOTS[settings].values()]
 
     await site.world.advance(days=15)
     for client in (amina, site.make_client()):
@@ -133,22 +131,13 @@ async def test_balanced_poll_that_one_stakeholder_group_passed_says_so(site: Sit
 
 
 async def test_house_that_missed_its_threshold_is_not_in_favour(site: Site, amina: WebClient) -> None:
-    await site.world.get_actor("ana").send('/poll open "Adopt the draft?" method:houses threshold:"2/3 each"')
+    await site.world.get_actor("ana").send('/poll open "Adopt the draft?" threshold:"2/3 each"')
     await site.world.get_actor("ben").send("/vote P-1 yes")
     await amina.click("Yes", await amina.get("/harmattan/P-1"))
     await site.world.advance(days=15)
     text = (await amina.get("/harmattan/P-1")).visible_text
     assert "Government 1 voted · 1 notified Yes: 1 Below the threshold" in text
     assert "Civil society 1 voted Yes: 1 In favour" in text
-
-
-async def test_scale_lists_its_levels_below_each_stakeholder_group(site: Site, amina: WebClient) -> None:
-    await site.world.get_actor("ana").send('/poll open "Adopt the draft?" method:fist')
-    await site.world.get_actor("ana").send("/vote P-1 fist-3")
-    await site.world.get_actor("ben").send("/vote P-1 fist-4")
-    await site.world.advance(days=15)
-    text = (await amina.get("/harmattan/P-1")).visible_text
-    assert "Stakeholder group Votes Government 3 fingers: 1 · 4 fingers: 1" in text
 
 
 async def test_vote_on_an_edited_text_is_refused(site: Site, amina: WebClient) -> None:

@@ -60,7 +60,7 @@ async def test_picker_works_without_javascript(site: Site, email_group: EmailGro
 
 async def test_comparison_shows_the_defaults_of_rules_that_a_preset_omits(email_group: EmailGroup) -> None:
     hana = email_group.hana
-    text = (await hana.get(f"{GROUP_PATH}/settings/rules/review?preset=fist-to-five")).visible_text
+    text = (await hana.get(f"{GROUP_PATH}/settings/rules/review?preset=apache-lazy-consensus")).visible_text
     assert "Who can open a poll any member facilitators" in text
     assert "Poll results are binding" not in text, "they are binding under both"
 

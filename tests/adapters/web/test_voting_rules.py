@@ -9,18 +9,17 @@ from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
 
 
-async def test_page_shows_the_limit_that_rejected_a_proposal(site: Site) -> None:
+async def test_page_shows_the_limit_on_abstentions(site: Site) -> None:
     ana, *others = await create_group(
         site.world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "chi": GOVERNMENT, "dan": GOVERNMENT, "eve": CIVIL}
     )
-    await ana.send('/charter propose majority overrides:"max_votes_against=1 | max_share_abstaining=1/2"')
+    await ana.send('/charter propose majority overrides:"max_share_abstaining=1/2"')
     await ana.send('/poll "Adopt?" closes:"in 1 hour"')
     choices = ("yes", "yes", "yes", "no", "no")
     await send_batch(site.world, zip((ana, *others), (f"/vote P-1 {choice}" for choice in choices), strict=True))
     await site.world.advance(hours=1)
     page = (await (await sign_in_as(site, "ana")).get("/~1/P-1")).visible_text
     assert "Not too many abstentions Met. Votes: 0 (at most 2 allowed)." in page
-    assert "Not too many votes against Not met. Votes: 2 (at most 1 allowed)." in page
 
 
 async def test_nominations_are_reopened_on_the_page(site: Site) -> None:

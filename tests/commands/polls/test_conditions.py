@@ -26,7 +26,6 @@ async def hold_poll(members: list[Actor], arguments: str, votes: str) -> None:
     ("arguments", "votes", "expected"),
     [
         ("", "yes abstain abstain", {"threshold": (True, 1, 1)}),
-        ("method:fist", "5 4 3", {"max_votes_against": (True, 0, 0)}),
         ("method:consent", "agree agree agree", {"threshold": (True, None, None), "no_open_objection": (True, 0, 0)}),
         ("group_quorum:1/2", "yes no no", {"stakeholder_group_quorum": (False, 2, 3), "threshold": (False, 1, 2)}),
     ],
@@ -53,11 +52,6 @@ async def read_public_conditions(world: World, arguments: str, votes: str) -> di
 async def test_public_sees_that_a_small_group_missed_its_quorum_but_not_which(world: World) -> None:
     quorum = (await read_public_conditions(world, "group_quorum:1/2", "yes yes yes"))["stakeholder_group_quorum"]
     assert (quorum["is_met"], quorum["actual"], quorum["failing_stakeholder_groups"]) == (False, None, [])
-
-
-async def test_vetoes_are_withheld_with_the_totals(world: World) -> None:
-    conditions = await read_public_conditions(world, "method:gradients group_threshold:majority", "1 1 1 7")
-    assert conditions["max_votes_against"]["actual"] is None
 
 
 @pytest.mark.parametrize(

@@ -193,7 +193,9 @@ async def test_only_a_managers_binding_vote_replaces_the_poll(world: World) -> N
     await ben.send('/objection overrule O-1 "No"', expect="refusal")
 
 
-@pytest.mark.parametrize(("charter", "reason"), [("", "only a vote"), ("consent", "do not outnumber")])
+@pytest.mark.parametrize(
+    ("charter", "reason"), [("", "only a vote"), ('consent overrides:"methods=rough-consensus"', "do not outnumber")]
+)
 async def test_rough_consensus_is_no_way_around_an_objection(world: World, charter: str, reason: str) -> None:
     ana, ben, cleo, *_ = await create_five(world, charter)
     await ana.send('/poll "Meet monthly?" method:rough-consensus')
@@ -292,78 +294,45 @@ async def test_edit_that_makes_silence_count_needs_a_new_notice(world: World) ->
     assert "Every voter will be notified again" in await read(ben, '/poll edit P-1 text:"Or all week." confirmed:yes')
 
 
-@pytest.mark.parametrize(("charter", "settings"), [("balanced confirmed:yes", ""), ("", "binding:no")])
-async def test_rough_consensus_is_no_way_around_the_quorum(world: World, charter: str, settings: str) -> None:
-    ana, ben, *_ = await create_five(world, charter)
-    assert "only if" in await read(ana, f'/poll "Meet?" method:rough-consensus closes:"in 1 hour" {settings}')
-    await ana.send("/vote P-1 agree")
+@pytest.mark.parametrize(
+    ("charter", "settings"),
+    [("balanced confirmed:yes", ""), ("gnso-working-group confirmed:yes", ""), ("", "binding:no")],
+)
+async def test_nobody_can_determine_a_non_binding_rough_consensus_poll(
+    world: World, charter: str, settings: str
+) -> None:
+    ana, ben, *others = await create_five(world, charter)
+    assert "non-binding" in await read(ben, f'/poll "Meet?" method:rough-consensus closes:"in 14 days" {settings}')
+    for member in (ben, *others):
+        await member.send("/vote P-1 agree")
+    await world.advance(days=15)
+
+    await ana.send('/decision determine P-1 "rough consensus" "Unopposed"', expect="refusal")
+
+    assert not await is_decided(ana)
+    assert "acilitator" not in await read(ana)
+
+
+async def test_rough_consensus_is_no_way_around_the_quorum(world: World) -> None:
+    ana, ben, *_ = await create_five(world)
+    await ben.send('/poll "Meet?" method:rough-consensus closes:"in 1 hour"')
+    await ben.send("/vote P-1 agree")
     await world.advance(hours=2)
 
-    refusal = await ben.send('/decision determine P-1 "rough consensus" "Unopposed"', expect="refusal")
+    await ana.send('/decision determine P-1 "rough consensus" "Unopposed"', expect="refusal")
 
-    form = await ben.open_form("/decision determine P-1")
-    offered = {choice.value for field in form.fields for choice in field.choices}
-    assert offered == {"P-1", "strong support", "no consensus", "not adopted"}
-    assert "meet your decision rules" in refusal.text
-    assert "Put to a vote" in refusal.text
+    assert not await is_decided(ana)
 
 
-@pytest.mark.parametrize("charter", ["balanced", "consent", "fist-to-five", "gnso-working-group"])
-async def test_well_attended_rough_consensus_adopts_under_other_rules(world: World, charter: str) -> None:
-    ana, ben, cleo, dan, eve = await create_five(world, f"{charter} confirmed:yes")
+async def test_facilitator_determines_rough_consensus_where_the_rules_have_that_method(world: World) -> None:
+    ana, ben, cleo, dan, eve = await create_five(world)
     await ben.send('/poll "Meet?" method:rough-consensus closes:"in 14 days"')
-    assert "only if the responses meet your decision rules" in await read(ana)
     for member in (ben, cleo, dan):
         await member.send("/vote P-1 agree")
     await eve.send("/vote P-1 abstain")
     await world.advance(days=15)
 
     await ana.send('/outcome P-1 consensus "Unopposed"')
-
-    assert await is_decided(ana)
-
-
-@pytest.mark.parametrize(
-    ("charter", "options", "effect", "vote", "is_adopted"),
-    [
-        ("", "", "adopted", "1=loud", True),
-        ("", "", "adopted", "2=loud", False),
-        ("", "East, West", "West", "2=loud", True),
-        ("", "East, West", "West", "1=loud", False),
-        ("balanced confirmed:yes", "", "adopted", "1=loud", False),
-    ],
-)
-async def test_hum_adopts_its_loudest_option_where_a_majority_decides(
-    world: World, charter: str, options: str, effect: str, vote: str, is_adopted: bool
-) -> None:
-    ana, ben, *others = await create_five(world, charter)
-    await ana.send(f'/poll "Move?" {options} method:hum')
-    for member in (ana, ben, *others):
-        await member.send(f'/vote P-1 "{vote}"')
-    await world.advance(days=8)
-
-    line = f'/outcome P-1 "rough consensus" "Clear" effect:{effect}'
-    assert (effect in await ben.autocomplete("decision determine", "effect", poll="P-1")) == is_adopted
-    if is_adopted:
-        await ben.send(line)
-    else:
-        assert "Put to a vote" in (await ben.send(line, expect="refusal")).text
-
-    assert await is_decided(ana) == is_adopted
-
-
-async def test_rough_consensus_of_an_earlier_release_can_still_adopt(world: World) -> None:
-    def restore_old_rules(tx: UnitOfWork) -> None:
-        poll = tx.get_one(Poll, 1)
-        poll.rules = PollRules(poll.method)
-
-    ana, ben, *_ = await create_five(world, "balanced confirmed:yes")
-    await ana.send('/poll "Meet?" method:rough-consensus closes:"in 1 hour"')
-    await world.app.store.write(restore_old_rules)
-    await ana.send("/vote P-1 agree")
-    await world.advance(hours=2)
-
-    await ben.send('/outcome P-1 "rough consensus" "Unopposed"')
 
     assert await is_decided(ana)
 

@@ -30,7 +30,7 @@ async def test_each_member_without_a_vote_is_told_their_own_reason(world: World,
         assert reason in (await member.send("/vote P-2 yes", expect="refusal")).text
 
 
-@pytest.mark.parametrize(("arguments", "version"), [("", 1), ('options:"Green | Black" method:hum', None)])
+@pytest.mark.parametrize(("arguments", "version"), [("", 1), ('options:"Green | Black"', None)])
 async def test_poll_names_a_charter_only_if_that_governs_it(world: World, arguments: str, version: int | None) -> None:
     ana, *_ = await create_group(world)
     await ana.send(f'/poll open "Tea?" {arguments}')

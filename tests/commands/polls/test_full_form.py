@@ -108,7 +108,7 @@ async def test_another_threshold_must_be_entered(world: World) -> None:
     assert "Enter the threshold" in (await ana.submit_request(request, expect="refusal")).text
 
 
-@pytest.mark.parametrize("preset", ["consent", "roberts-two-thirds", "ripe-pdp", "iso-ballot", "ietf-rough-consensus"])
+@pytest.mark.parametrize("preset", ["consent", "roberts-two-thirds", "ripe-pdp", "w3c-vote", "ietf-rough-consensus"])
 async def test_defaults_satisfy_the_decision_rules(world: World, preset: str) -> None:
     ana, *_ = await create_group(world, charter=preset)
     form = await refresh_with_values(ana, question="Go ahead?")
@@ -121,8 +121,8 @@ async def test_defaults_satisfy_the_decision_rules(world: World, preset: str) ->
     [
         ("", "Vote", []),
         ("consent", "Consensus", []),
-        ("ietf-rough-consensus", "Consensus", ["hum"]),
-        ("debian-resolution", "Vote", []),
+        ("ietf-rough-consensus", "Consensus", []),
+        ("un-general-assembly", "Vote", []),
     ],
 )
 async def test_usual_type_is_selected_and_only_published_methods_follow(

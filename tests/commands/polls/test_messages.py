@@ -99,7 +99,7 @@ async def test_quick_poll_is_brief_and_live(world: World, members: list[Actor], 
         ("", ["Tea, Coffee votes:after", "like:P-1"], False),
         ("", ["Tea, Coffee", "like:P-1"], True),
         ("", ["Tea, Coffee", "like:P-1 binding:yes"], False),
-        ("debian-resolution", ["Tea, Coffee method:choice binding:no"], False),
+        ('majority overrides:"visibility=after"', ["Tea, Coffee method:choice binding:no"], False),
     ],
 )
 async def test_only_a_new_quick_poll_defaults_to_live_results(

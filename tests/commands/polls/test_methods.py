@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from bot.errors import ErrorCode
 from tests.support.database.database_dump import dump_database
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 from tests.support.scenarios.poll_group import list_audit_facts, list_audit_kinds, send_batch
 
-HOUSES = 'method:houses threshold:"2/3 each"'
+HOUSES = 'threshold:"2/3 each"'
 
 
 async def add_five_members(world: World) -> list[Actor]:
@@ -29,16 +28,11 @@ async def open_poll_and_vote(actors: list[Actor], number: int, arguments: str, v
 RANKED = 'method:ranked binding:yes options:"Geneva | Nairobi | Montevideo"'
 SCORED = 'method:score binding:yes options:"Geneva | Nairobi"'
 CALL = "method:call-for-consensus threshold:>1/2"
-DEBIAN = f"{RANKED} rule:debian"
 STV = f"{RANKED} rule:scottish-stv seats:2"
 
 
 # Each row has the poll's arguments, the votes of Ana, Ben, Cleo, Dan and Eve, and the expected result.
 OUTCOME_CASES = [
-    ("method:gradients", "1 6 7", "Passed. Yes: 2. No: 1."),
-    ("method:gradients", "1 6 8", "Rejected. 2 voted in favour, but 1 person blocked the proposal."),
-    ("method:fist", "5 3 abstain", "Passed. Yes: 2. No: 0. Abstained: 1."),
-    ("method:fist", "5 2 abstain", "Rejected. 1 voted in favour, but 1 person blocked the proposal."),
     ("method:lazy-consensus", "", "Passed without objection. 0 agreed; 5 were notified and silent."),
     ("method:lazy-consensus", "agree", "Passed without objection. 1 agreed; 4 were notified and silent."),
     (CALL, "agree agree", "Passed. 2 agreed. There are no open objections."),
@@ -46,8 +40,6 @@ OUTCOME_CASES = [
     (RANKED, "1>2 2>1 3>2 2 1", "Nairobi. Next in the ranking: Geneva, Montevideo."),
     (RANKED, "1>2 2>1 abstain 2 1", "Tie. Geneva, Nairobi."),
     (f"{RANKED} rule:schulze", "1>2 2>1", "Tie. Geneva, Nairobi."),
-    (DEBIAN, "1>3 1>3 1>2>3 1", "Geneva. 4 of 4 voters ranked this option above the default, Montevideo."),
-    (DEBIAN, "1>3 1>3 1>2>3", "Montevideo. Votes preferring Geneva: 3. The quorum of 4 was not met."),
     (STV, "1 1>2 2 1>2 3", "Geneva and Nairobi. Next in the ranking: Montevideo."),
     (SCORED, "2=3 1=2 abstain", "Nairobi. 3 points. Geneva 2."),
     (SCORED, "2=3 1=3 abstain", "Tie. Geneva 3, Nairobi 3."),
@@ -66,28 +58,6 @@ async def test_one_vote_changes_the_outcome_under_each_method(world: World) -> N
         assert expected in " ".join(shown.split()), (arguments, votes)
 
 
-GRADIENT_LABELS = (
-    "All for it",
-    "For it",
-    "For it, but",
-    "No view",
-    "Talk more",
-    "Will follow",
-    "Doubt it",
-    "Block",
-)
-
-
-async def test_gradients_accept_custom_labels(world: World) -> None:
-    ana, ben, cleo, *_ = await add_five_members(world)
-    await ana.send(f'/poll open "Adopt?" method:gradients options:"{" | ".join(GRADIENT_LABELS)}"')
-    await ana.click("1, All for it", on="P-1")
-    assert "6, Will follow" in (await ben.send('/poll vote P-1 "will follow"')).text
-    assert "7, Doubt it" in (await cleo.send("/poll vote P-1 7")).text
-    response = await ana.send('/poll open "Adopt?" method:gradients options:"Yes | No"', expect="refusal")
-    assert "The gradients of agreement scale has 8 levels" in response.text
-
-
 async def test_silence_of_absent_members_is_not_agreement(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     for actor in (ana, ben, cleo, dan):
@@ -95,22 +65,6 @@ async def test_silence_of_absent_members_is_not_agreement(world: World) -> None:
     await ana.send('/poll open "Give Ana the budget?" method:lazy-consensus')
     await world.advance(days=7)
     assert "No decision." in " ".join((await ana.send("/poll show P-1")).text.split())
-
-
-async def test_hum_stores_no_individual_ballots(world: World) -> None:
-    actors = await add_five_members(world)
-    await actors[0].send('/poll open "Which way?" method:hum options:"East | West"')
-    choices = ("loud none", "1=loud, 2=soft", "soft loud", "1=loud", "none")
-    for actor, choice in zip(actors, choices, strict=True):
-        await actor.send(f"/poll vote P-1 {choice}")
-    await world.advance(days=7)
-    (closed,) = await list_audit_facts(world, "poll.closed")
-    result = closed["result"]
-    assert isinstance(result, dict)
-    assert result["passed"] == "undecided"
-    assert result["overall"]["counts"] == [{"choice": "#1", "ballots": 3}, {"choice": "#2", "ballots": 1}]
-    assert "ballot.cast" not in await list_audit_kinds(world, "P-1")
-    assert not [cell for cell in map(str, await dump_database(world)) if "=loud" in cell or "=soft" in cell]
 
 
 @pytest.mark.parametrize("publish", ["", " publish:yes"])
@@ -136,12 +90,6 @@ async def test_ranked_ballots_can_be_exported_for_a_recount(world: World) -> Non
     assert "Round 2: Montevideo eliminated" in shown
     assert "P-1.blt" in shown
     assert "(ana) 1 1 2 0" in shown
-
-
-async def test_hum_without_options_uses_yes_and_no(world: World) -> None:
-    ana, *_ = await add_five_members(world)
-    assert "Yes, No" in (await ana.send('/poll "Adopt?" method:hum closes:friday')).get_post()
-    await ana.send("/vote loud none")
 
 
 async def test_availability_poll_closes_before_its_earliest_slot(world: World) -> None:
@@ -175,9 +123,10 @@ async def test_availability_poll_takes_night_hours_into_account(world: World) ->
 async def test_arguments_unsupported_by_the_method_are_rejected(world: World) -> None:
     ana, *_ = await add_five_members(world)
     for arguments, expected in [
-        ("method:gradients votes:secret", "method does not allow a secret ballot"),
-        ('threshold:"2/3 each"', "To set a threshold for each house, use method:houses"),
-        ('method:hum options:"A | B" threshold:1/2', "voting method does not support a threshold"),
+        ("method:consent votes:secret", "method does not allow a secret ballot"),
+        (f"method:consent {HOUSES}", "Only a yes/no vote can have houses"),
+        (f"{HOUSES} votes:secret", "could reveal how its members voted"),
+        ('method:score options:"A | B" threshold:1/2', "voting method does not support a threshold"),
         (f"{RANKED} seats:2", "rule:scottish-stv"),
         (
             f"{RANKED} rule:scottish-stv seats:3",
@@ -200,26 +149,14 @@ async def test_arguments_unsupported_by_the_method_are_rejected(world: World) ->
         assert "poll.opened" not in await list_audit_kinds(world)
 
 
-async def test_debian_rule_needs_at_least_three_voters(world: World) -> None:
-    ana, *_ = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT})
-    response = await ana.send('/poll open "Who?" method:ranked rule:debian options:"A | B | None"', expect="refusal")
-    assert response.error_code is ErrorCode.CONFLICT
-    assert "The Debian counting method requires a quorum of 3, but the number of eligible voters is 2" in " ".join(
-        response.text.split()
-    )
-
-
-async def test_details_show_hum_volume_and_availability(world: World) -> None:
+async def test_details_show_availability(world: World) -> None:
     actors = await add_five_members(world)
-    await actors[0].send('/poll "Which way?" method:hum options:"East | West"')
     await actors[0].send('/poll "When" method:availability options:"4 december 14:00 | 4 december 23:00"')
     for number, actor in enumerate(actors):
-        await actor.send(f"/vote P-1 East={'loud' if number else 'soft'}")
-        await actor.send(f"/vote P-2 {number % 2 + 1}")
+        await actor.send(f"/vote P-1 {number % 2 + 1}")
     await world.advance(days=7)
-    assert "Hum results\nEast: loud\nWest: soft" in (await actors[0].send("/poll P-1")).text
-    times = (await actors[0].send("/poll P-2")).text
+    times = (await actors[0].send("/poll P-1")).text
     assert "Fri 4 Dec, 14:00  3          0" in times
     assert "Fri 4 Dec, 23:00  2          5" in times
-    minutes = " ".join((await actors[0].send("/poll P-2 minutes")).text.split())
+    minutes = " ".join((await actors[0].send("/poll P-1 minutes")).text.split())
     assert "“When.” Fri 4 Dec 2026, 14:00. 3 of 5 members are available at this time." in minutes

@@ -10,15 +10,12 @@ from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
 
-@pytest.mark.parametrize(
-    "charter", ["balanced", "roberts-majority", "w3c-consensus", "ietf-rough-consensus", "debian-resolution"]
-)
+@pytest.mark.parametrize("charter", ["balanced", "roberts-majority", "w3c-consensus", "ietf-rough-consensus"])
 async def test_any_member_can_post_what_decides_nothing(world: World, charter: str) -> None:
     _, ben, *_ = await create_group(world, charter=charter)
     await ben.send('/poll "Where?" Accra, Lima')
     await ben.send('/poll "When?" method:availability options:"20 dec 10:00 | 21 dec 10:00"')
-    settings = "Fees, Dues, Neither method:ranked" if charter == "debian-resolution" else ""
-    assert (await ben.send(f'/poll "Adopt?" {settings}', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
+    assert (await ben.send('/poll "Adopt?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     await ben.click("Post as quick poll")
     assert not await world.read_db(lambda tx: any(tx.get_one(Poll, number).is_proposal for number in (1, 2, 3)))
 

@@ -47,7 +47,7 @@ async def test_proposal_binds_and_quick_poll_does_not(world: World) -> None:
         ("roberts-majority", "Count Yes and No", "Needs support"),
         ("consent", "Non-binding", "Passes unless somebody objects"),
         ("gnso-working-group", "Non-binding", "A facilitator"),
-        ("debian-resolution", "Ranked choice", "Non-binding"),
+        ('majority overrides:"visibility=secret"', "Count Yes and No", "Non-binding"),
     ],
 )
 async def test_new_menu_says_what_each_way_does(world: World, preset: str, vote: str, consensus: str) -> None:

@@ -7,6 +7,7 @@ from fractions import Fraction
 
 import pytest
 
+from bot.domain.polls.houses import parse_house_thresholds
 from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.poll_rules import PollRules
 from bot.domain.polls.thresholds import MAJORITY
@@ -95,7 +96,6 @@ async def test_count_has_rounds_or_pairs(
 
 
 VOTE = PollRules(VotingMethod.VOTE)
-SILENCE = replace(VOTE, passes_if_nobody_votes=True)
 
 
 @pytest.mark.parametrize(
@@ -103,8 +103,6 @@ SILENCE = replace(VOTE, passes_if_nobody_votes=True)
     [
         (replace(VOTE, decision_quorum=2), "yes yes", "quorum", (True, 2, 2, False)),
         (VOTE, "abstain", "threshold", (False, 0, 1, True)),
-        (SILENCE, "", "threshold", (True, None, None, True)),
-        (SILENCE, "no", "threshold", (False, 0, 1, True)),
         (replace(VOTE, min_votes_in_favor=1), "yes", "threshold", (True, 1, 1, True)),
         (replace(VOTE, min_votes_in_favor=2), "yes", "threshold", (False, 1, 2, False)),
         (replace(VOTE, min_stakeholder_groups=2), "yes yes", "stakeholder_groups_voting", (False, 1, 2, False)),
@@ -122,10 +120,13 @@ SILENCE = replace(VOTE, passes_if_nobody_votes=True)
             "stakeholder_group_threshold",
             (True, 1, 1, True),
         ),
-        (PollRules(VotingMethod.HOUSES), "yes", "stakeholder_group_threshold", (False, None, None, False)),
+        (
+            PollRules(VotingMethod.VOTE, house_thresholds=parse_house_thresholds(">1/2 each")),
+            "yes",
+            "stakeholder_group_threshold",
+            (False, None, None, False),
+        ),
         (replace(VOTE, max_share_abstaining=Fraction(1, 2)), "yes abstain", "max_abstentions", (True, 1, 1, False)),
-        (replace(VOTE, max_share_against=Fraction(2, 5)), "yes yes no no", "max_votes_against", (False, 2, 1, False)),
-        (replace(VOTE, max_votes_against=1), "yes yes no", "max_votes_against", (True, 1, 1, False)),
     ],
 )
 async def test_condition_is_met_from_its_boundary(

@@ -120,7 +120,7 @@ async def test_bad_input_keeps_the_wording_and_saves_nothing(world: World) -> No
             "majority", ["ben: {} present:@ben @dan", "ana: /member remove @dan reason:Loud"], False, id="removed"
         ),
         pytest.param("majority", ['dan: /away until:"in 30 days"', "ben: {} present:@ben @dan"], False, id="away"),
-        pytest.param("debian-resolution", ["ana: {} present:all"], False, id="non-binding"),
+        pytest.param('majority overrides:"visibility=secret"', ["ana: {} present:all"], False, id="non-binding"),
         *(pytest.param(rules, ["ana: {}"], True, id=rules) for rules in (GNSO, IETF)),
         pytest.param(W3C, ["ana: {} present:@ana @ben"], True, id=W3C),
     ],

@@ -33,7 +33,6 @@ BY_VOTE = (COUNTED, SILENCE_FAILS, COUNTED, FINAL)
 BY_CONSENT = (ADVISORY, SILENCE_FAILS, COUNTED, FINAL)
 BY_SILENCE = (ADVISORY, SILENCE_AGREES, SILENCE_AGREES, FINAL)
 BY_CHAIR = (ADVISORY, CHAIR, CHAIR, FINAL)
-BY_OWN_METHOD = (ADVISORY, ADVISORY, ADVISORY, ADVISORY)
 PROMISES = {
     "alac-no-objection": BY_SILENCE,
     "apache-code-change": BY_CONSENT,
@@ -41,15 +40,11 @@ PROMISES = {
     "apache-release": BY_VOTE,
     "balanced": BY_VOTE,
     "consent": BY_SILENCE,
-    "debian-resolution": BY_OWN_METHOD,
-    "fist-to-five": BY_OWN_METHOD,
     "gac-general-agreement": BY_CONSENT,
     "gnso-council": BY_VOTE,
     "gnso-working-group": BY_CHAIR,
-    "gradients-of-agreement": BY_OWN_METHOD,
     "ietf-rough-consensus": BY_CHAIR,
     "igf-nri": BY_CONSENT,
-    "iso-ballot": BY_VOTE,
     "itu-conference": BY_VOTE,
     "itu-t-approval": BY_SILENCE,
     "majority": (COUNTED, SILENCE_AGREES, SILENCE_AGREES, FINAL),

@@ -110,7 +110,8 @@ async def test_first_choice_changes_no_secret_ballot_or_vote_on_the_rules(
 
 
 @pytest.mark.parametrize(
-    ("settings", "rejoins"), [("group_threshold:1/2", True), ("method:houses", False), ("group_quorum:1/2", False)]
+    ("settings", "rejoins"),
+    [("group_threshold:1/2", True), ('threshold:"2/3 each"', False), ("group_quorum:1/2", False)],
 )
 async def test_first_choice_needs_approval_if_it_would_change_an_open_vote(
     world: World, settings: str, rejoins: bool

@@ -57,13 +57,13 @@ eva: press "Eva" on P-7
 ben: /poll "Adopter le plan ?" method:consent binding:non closes:vendredi
 chloe: press "D’accord" on P-8
 dia: press "Je reste en retrait" on P-8
-ben: /poll "Fredonner ?" A, B method:hum closes:vendredi
-eva: /vote P-9 1=fort
-ben: /poll "Quelle gradation ?" method:gradients closes:vendredi
+ben: /poll "À main levée ?" A, B votes:secret closes:vendredi
+eva: /vote P-9 A
+ben: /poll "Quelle gradation ?" Pour, Réservé, Contre closes:vendredi
 eva: /vote P-10 3
-ben: /poll "Combien de doigts ?" method:fist closes:vendredi
+ben: /poll "Quel appui ?" Fort, Faible binding:oui closes:vendredi
 eva: /vote P-11 2
-ben: /poll "Par collège ?" method:houses closes:vendredi
+ben: /poll "Par collège ?" threshold:"2/3 each" closes:vendredi
 ben: /poll P-12 cancel "question posée trop tôt"
 ben: /call "Adopter le budget" vendredi
 ben: /poll "Adopter la charte ?" method:rough-consensus closes:vendredi

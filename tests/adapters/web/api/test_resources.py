@@ -62,7 +62,7 @@ async def test_ballot_is_read_as_it_was_cast(client: ApiClient, poll: dict[str, 
 
 
 async def test_secret_ballot_is_counted_but_not_returned(client: ApiClient) -> None:
-    await client.post("polls", {"question": "Tea?", "method": "hum", "options": TEAS})
+    await client.post("polls", {"question": "Tea?", "method": "score", "votes": "never", "options": TEAS})
     voted = await client.post("polls/P-1/votes", {"ballot": {"type": "scores", "scores": {"#1": 2, "#3": 1}}})
     assert (voted["own_vote"]["ballot"], voted["turnout"]["voted"]) == (None, 1)
 

@@ -359,7 +359,7 @@ class AttackHistory:
             case EntityParam(kind="action"):
                 return self._pick_action_item()
             case EntityParam(kind="preset"):
-                return pick(("consent", "balanced", "iso-ballot", "gnso-council", "roberts-two-thirds"))
+                return pick(("consent", "balanced", "w3c-vote", "gnso-council", "roberts-two-thirds"))
             case ChoiceParam() if param.name == "role" and self.random.random() < 0.4:
                 return self.office.value
             case ChoiceParam():

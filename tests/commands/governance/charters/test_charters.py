@@ -90,9 +90,9 @@ async def test_coordinator_chooses_the_charter_while_the_group_is_forming(world:
 
 async def test_override_that_the_method_does_not_support_is_rejected(world: World) -> None:
     ana, *_ = await create_group(world)
-    response = await ana.send('/charter propose debian-resolution overrides:"max_share_against=1/4"', expect="refusal")
+    response = await ana.send('/charter propose ripe-pdp overrides:"min_votes_for=3"', expect="refusal")
     assert response.error_code is ErrorCode.CONFLICT
-    assert "The voting method ranked cannot be used with “Maximum share of votes against”." in response.text
+    assert "The voting method rough-consensus cannot be used with “Minimum votes in favour”." in response.text
     assert "“Simple majority”" in (await ana.send("/group show")).text
 
 
@@ -126,9 +126,7 @@ async def test_invalid_overrides_are_rejected(world: World) -> None:
 
 async def test_polls_take_their_defaults_from_the_charter(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await adopt_charter(
-        ana, "roberts-two-thirds", "quorum=1/2 | min_duration=10 days | reasons=required | visibility=open"
-    )
+    await adopt_charter(ana, "roberts-two-thirds", "quorum=1/2 | min_duration=10 days | visibility=open")
     opened = await ana.send('/poll open "Adopt the draft?"')
     card = opened.get_post()
     assert "by Fri 11 Dec, 09:00." in card
@@ -141,9 +139,7 @@ async def test_polls_take_their_defaults_from_the_charter(world: World) -> None:
 
 async def test_poll_cannot_loosen_the_charter(world: World) -> None:
     ana, *_ = await create_group(world)
-    await adopt_charter(
-        ana, "roberts-two-thirds", "quorum=1/2 | min_duration=10 days | reasons=required | visibility=open"
-    )
+    await adopt_charter(ana, "roberts-two-thirds", "quorum=1/2 | min_duration=10 days | visibility=open")
     for parameters, expected in [
         (
             "threshold:1/2",
@@ -271,13 +267,10 @@ DECISIVE_BALLOTS = [
     ("rust-fcp", ("agree", "agree", "agree", ""), "cleo", ""),
     ("apache-release", ("yes", "yes", "yes", "no"), "cleo", "abstain"),
     ("apache-code-change", ("agree", "agree", "agree", "stand-aside"), "cleo", "stand-aside"),
-    ("iso-ballot", ("yes", "yes", "yes", "no"), "cleo", "abstain"),
     ("w3c-vote", ("yes", "yes", "no", "abstain"), "ben", "no"),
     ("majority", ("yes", "yes", "no", "abstain"), "ben", "abstain"),
     ("consent", ("agree", "", "stand-aside", ""), "dan", 'object reason:"a risk"'),
     ("balanced", ("yes", "", "yes", "yes"), "dan", "no"),
-    ("gradients-of-agreement", ("1", "2", "6", "5"), "cleo", '8 reason:"never"'),
-    ("fist-to-five", ("5", "4", "3", ""), "cleo", "2"),
 ]  # fmt: skip
 
 
@@ -308,21 +301,6 @@ async def test_one_ballot_changes_the_outcome_under_each_charter(
         passes, fails = [(await actors[0].send(f"/poll show P-{2 * number + n}")).text for n in (1, 2)]
         assert "\n✓ Passed" in passes or "will determine the outcome" in passes, (preset, passes)
         assert "\n✓ Passed" not in fails, (preset, fails)
-
-
-async def test_debian_charter_ranks_omitted_options_last_and_one_ballot_decides(world: World) -> None:
-    names = ("ana", "ben", "cleo", "dan", "eva", "fay")
-    actors = await create_group(world, members=dict.fromkeys(names, GOVERNMENT))
-    await adopt_charter(actors[0], "debian-resolution")
-    for number, last in ((1, "1 > 2"), (2, "2 > 1")):
-        opened = await actors[0].send(f'/poll open "Resolve {number}?" options:"Adopt | None of the above"')
-        assert "Tue 15 Dec" in opened.get_post()
-        for actor, ballot in zip(actors, ("1", "1 > 2", "1 > 2", "2", "2 > 1", last), strict=True):
-            await actor.send(f'/poll vote P-{number} "{ballot}"')
-    await world.advance(days=14)
-    passes, fails = [(await actors[0].send(f"/poll show P-{number}")).text for number in (1, 2)]
-    assert "\n✓ Adopt." in passes, passes
-    assert "\n✓ Adopt." not in fails, fails
 
 
 # Changing the charter

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from bot.contracts.interactions import UserLocale
-from bot.domain.charter_values import AbstentionPolicy, AppealStage, NonResponsePolicy
+from bot.domain.charter_values import AppealStage
 from bot.domain.charters import (
     GROUP_OVERRIDE_CITATION,
     Charter,
@@ -22,14 +22,15 @@ from bot.domain.charters import (
 )
 from bot.domain.polls.thresholds import Threshold
 from bot.errors import CommandError
-from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.formatter import PlainMarkup, format_plain_text, format_text
 from commands.governance.charters.domain import apply_overrides, parse_overrides
 from commands.governance.charters.selectors import PRESETS_DIR, load_preset, load_presets
+from commands.governance.charters.views.labels import describe_silence_and_abstention
 
 PRESET_NAMES = (
     "ietf-rough-consensus", "gnso-working-group", "gnso-council", "w3c-consensus", "w3c-vote", "ripe-pdp",
-    "apache-lazy-consensus", "apache-release", "apache-code-change", "rust-fcp", "debian-resolution",
-    "sociocratic-consent", "gradients-of-agreement", "fist-to-five", "iso-ballot", "alac-no-objection",
+    "apache-lazy-consensus", "apache-release", "apache-code-change", "rust-fcp",
+    "sociocratic-consent", "alac-no-objection",
     "gac-general-agreement", "roberts-majority", "roberts-two-thirds", "igf-nri", "majority", "consent", "balanced",
     "itu-conference", "itu-t-approval", "un-general-assembly", "wipo-general-assembly",
 )  # fmt: skip
@@ -80,15 +81,6 @@ def test_thresholds_are_in_canonical_form(name: str) -> None:
                 assert str(Threshold.parse(threshold)) == threshold
 
 
-@each_preset
-def test_silence_and_abstention_policies_match_the_threshold_base(name: str) -> None:
-    charter = load_presets()[name]
-    if charter.default_poll_policy.methods[0] == "vote" and charter.default_poll_policy.threshold:
-        base = charter.default_poll_policy.threshold.partition(" of ")[2]
-        assert (charter.default_poll_policy.non_response is NonResponsePolicy.AGAINST) == (base == "roll")
-        assert (charter.default_poll_policy.abstention is AbstentionPolicy.AGAINST) == (base in ("roll", "cast"))
-
-
 @pytest.mark.parametrize(
     ("preset", "kind", "term", "value"),
     [
@@ -103,9 +95,6 @@ def test_silence_and_abstention_policies_match_the_threshold_base(name: str) -> 
         ("apache-lazy-consensus", "", "min_duration", timedelta(hours=72)),
         ("apache-release", "", "min_votes_for", 3),
         ("rust-fcp", "", "min_duration", timedelta(days=10)),
-        ("debian-resolution", "", "default_duration", timedelta(weeks=2)),
-        ("iso-ballot", "", "threshold", ">=2/3 of voting"),
-        ("iso-ballot", "", "max_share_against", Fraction(1, 4)),
         ("alac-no-objection", "", "min_duration", timedelta(days=7)),
         ("roberts-majority", "", "threshold", ">1/2 of voting"),
         ("roberts-two-thirds", "", "threshold", ">=2/3 of voting"),
@@ -119,8 +108,8 @@ def test_presets_match_the_published_rules(preset: str, kind: str, term: str, va
 
 def test_poll_kind_with_its_own_method_uses_its_own_rules() -> None:
     council = load_presets()["gnso-council"]
-    assert council.get_policy("start-pdp").to_rule_values("houses") == {
-        "method": "houses",
+    assert council.get_policy("start-pdp").to_rule_values("vote") == {
+        "method": "vote",
         "houses": ">1/3 each | >2/3 one",
     }
     assert council.get_policy("start-pdp").visibility == "open"
@@ -133,8 +122,6 @@ VALID_CHARTER: Mapping[str, Any] = {
     "preset": "tea",
     "title": "Tea",
     "document": "How we drink tea",
-    "non_response": {"is": "no_effect", "from": "section 1"},
-    "abstention": {"is": "participation_only", "from": "section 1"},
     "methods": {"is": ["vote"], "from": "section 2"},
 }
 
@@ -143,8 +130,8 @@ VALID_CHARTER: Mapping[str, Any] = {
     ("key", "value", "expected_key"),
     [
         ("title", "", "title"),
-        ("non_response", "nothing", "non_response"),
-        ("non_response", {"is": "golden", "from": "a proverb"}, "non_response"),
+        ("visibility", "nothing", "visibility"),
+        ("visibility", {"is": "golden", "from": "a proverb"}, "visibility"),
         ("min_duration", {"is": "7 days"}, "min_duration"),
         ("min_duration", {"is": "7 days", "from": " "}, "min_duration"),
         ("min_duration", {"is": "a while", "from": "section 3"}, "min_duration"),
@@ -165,7 +152,7 @@ def test_error_names_the_file_and_the_key(key: str, value: Any, expected_key: st
     assert (raised.value.file, raised.value.key) == ("tea.toml", expected_key)
 
 
-@pytest.mark.parametrize("missing", ["title", "methods", "non_response", "abstention"])
+@pytest.mark.parametrize("missing", ["title", "methods"])
 def test_error_names_a_missing_key(missing: str) -> None:
     with pytest.raises(InvalidCharterError, match=missing):
         parse_charter({name: value for name, value in VALID_CHARTER.items() if name != missing}, "tea.toml")
@@ -245,13 +232,9 @@ def test_malformed_override_is_rejected(text: str) -> None:
         ("majority", "decision_quorum=1/2, or 2 after 3 days", "at least 3"),
         ("majority", "methods=vote, lottery", "Choose from these voting methods"),
         ("majority", "methods=nominations", "Choose from these voting methods"),
-        ("majority", "non_response=assent", IGNORED),
-        ("majority", "abstention=against", IGNORED),
-        ("consent", "non_response=against", IGNORED),
-        ("gnso-council", "threshold=>1/2 of voting | non_response=against", IGNORED),
-        ("gnso-council", "start-pdp.abstention=participation_only", IGNORED),
+        ("consent", "houses=2/3 each", IGNORED),
         ("consent", "tally_method=schulze", IGNORED),
-        ("debian-resolution", "tally_method=lottery", UNREADABLE),
+        ("majority", "tally_method=lottery", UNREADABLE),
         ("gnso-council", "start-pdp.houses=most", UNREADABLE),
         ("roberts-majority", "sugar=2", UNKNOWN),
         ("roberts-majority", "policy.min_duration=7 days", UNKNOWN),
@@ -273,9 +256,6 @@ def test_invalid_or_ineffective_override_is_rejected(preset: str, text: str, exp
         ("balanced", "groups=2", "groups", 2),
         ("roberts-two-thirds", "threshold=1/2", "threshold", ">1/2 of voting"),
         ("gnso-council", "threshold=2/3", "threshold", ">=2/3 of roll"),
-        ("majority", "abstention=not_offered | threshold=2/3", "abstention", "not_offered"),
-        ("majority", "non_response=against | threshold=1/2 of roll", "abstention", "against"),
-        ("apache-lazy-consensus", "methods=vote", "non_response", "no_effect"),
     ],
 )
 def test_override_can_go_either_way_and_marks_the_preset(preset: str, text: str, setting: str, expected: Any) -> None:
@@ -316,17 +296,23 @@ def test_longer_minimum_raises_the_default_duration() -> None:
     assert charter.default_poll_policy.default_duration == timedelta(days=21)
 
 
-def test_threshold_of_the_roll_counts_silence_as_against() -> None:
-    charter = apply_overrides_to_preset("roberts-two-thirds", "threshold=2/3 of roll")
-    assert (charter.default_poll_policy.non_response, charter.default_poll_policy.abstention) == (
-        NonResponsePolicy.AGAINST,
-        AbstentionPolicy.AGAINST,
-    )
-    assert charter.get_setting_citation("non_response") == GROUP_OVERRIDE_CITATION
-    assert (
-        apply_overrides_to_preset("roberts-two-thirds", "threshold=3/4").default_poll_policy.non_response
-        is NonResponsePolicy.NO_EFFECT
-    )
+@pytest.mark.parametrize(
+    ("preset", "kind", "overrides", "silence", "abstention"),
+    [
+        ("roberts-two-thirds", "", "threshold=3/4", "no effect", "quorum only"),
+        ("roberts-two-thirds", "", "threshold=2/3 of cast", "no effect", "vote against"),
+        ("roberts-two-thirds", "", "threshold=2/3 of roll", "vote against", "vote against"),
+        ("gnso-council", "supermajority", "binding=yes", "vote against", "vote against"),
+        ("apache-lazy-consensus", "", "binding=yes", "as agreement", "not count as an objection"),
+        ("gac-general-agreement", "", "binding=yes", "not count as an objection", "not count as an objection"),
+    ],
+)
+def test_silence_and_abstention_are_worded_from_the_rules(
+    preset: str, kind: str, overrides: str, silence: str, abstention: str
+) -> None:
+    rows = describe_silence_and_abstention(apply_overrides_to_preset(preset, overrides).get_policy(kind))
+    for (_, value), expected in zip(rows, (silence, abstention), strict=True):
+        assert expected in format_plain_text(value, UserLocale())
 
 
 def test_override_can_set_the_support_needed_for_an_appeal() -> None:

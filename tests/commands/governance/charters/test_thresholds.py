@@ -6,7 +6,7 @@ import pytest
 
 from bot.errors import ErrorCode
 from tests.support.chat.cards import read_turnout
-from tests.support.harness import Actor, World
+from tests.support.harness import World
 from tests.support.scenarios.charter_group import TEN_MEMBERS, cast_votes_by_choice
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group, map_by_name
 from tests.support.scenarios.poll_group import list_audit_facts
@@ -117,55 +117,6 @@ async def test_consent_charter_cannot_be_made_secret(world: World) -> None:
 # Majority ratios, as in Debian
 
 VOTER_NAMES = "ana ben bob cleo cid dan dora eva"
-
-
-async def run_ranked_poll(world: World, actors: dict[str, Actor], poll: str, against: str) -> str:
-    """Cast eight ballots and return the result. Those named in `against` prefer the default option."""
-    for name in VOTER_NAMES.split():
-        choice = "2 > 1" if name in against.split() else "1 > 2"
-        await actors[name].send(f'/poll vote {poll} "{choice}"')
-    await world.advance(days=15)
-    return collapse_spaces((await actors["ana"].send(f"/poll show {poll}")).text)
-
-
-async def test_foundation_documents_need_a_three_to_one_majority(world: World) -> None:
-    """Six to two meets the ratio, and five to three does not."""
-    actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="debian-resolution"))
-    resolution = '/poll open "Amend it?" options:"Amend | None of the above" kind:foundation'
-    await actors["ana"].send(resolution)
-    assert "Amend. 6 of 8 voters ranked this option above the default, None of the above." in await run_ranked_poll(
-        world, actors, "P-1", "dora eva"
-    )
-    await actors["ana"].send(resolution)
-    shown = await run_ranked_poll(world, actors, "P-2", "dora eva dan")
-    assert "None of the above. Amend was preferred by 5 votes to 3, but needed a 3 to 1 majority to win." in shown
-
-
-async def test_poll_can_require_a_ratio_but_not_lower_the_charters(world: World) -> None:
-    actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="debian-resolution"))
-    resolution = '/poll open "Amend it?" options:"Amend | None of the above"'
-    await actors["ana"].send(f"{resolution} threshold:2:1")
-    response = await actors["ana"].send(f"{resolution} kind:foundation threshold:2:1", expect="refusal")
-    assert response.error_code is ErrorCode.MALFORMED
-    assert "Your group’s decision rules require 3:1" in collapse_spaces(response.text)
-
-
-@pytest.mark.parametrize("rule", ["", " rule:irv"])
-async def test_ratio_needs_a_default_option(world: World, rule: str) -> None:
-    actors = map_by_name(await create_group(world, members=TEN_MEMBERS, charter="roberts-majority"))
-    response = await actors["ana"].send(
-        f'/poll open "Who?" method:ranked options:"A | B" threshold:3:1{rule}', expect="refusal"
-    )
-    assert response.error_code is ErrorCode.MALFORMED
-    assert "Only the Debian counting method accepts a ratio as the threshold in a ranked vote" in collapse_spaces(
-        response.text
-    )
-    ranked = '/poll open "Who?" method:ranked options:"A | B" rule:debian'
-    await actors["ana"].send(f"{ranked} threshold:3:1")
-    for threshold in ("3:1", '"2/3 each | 3/4 and 1/2"'):
-        response = await actors["ana"].send(f'/poll open "Adopt?" threshold:{threshold}', expect="refusal")
-        assert response.error_code is ErrorCode.MALFORMED
-        assert "Enter the threshold as a single fraction, such as 2/3." in collapse_spaces(response.text)
 
 
 async def test_poll_that_could_never_pass_is_not_opened(world: World) -> None:

@@ -146,12 +146,12 @@ async def test_silent_supporter_of_an_objection_does_not_count_as_in_favor(world
     assert "The votes in favour do not outnumber the votes against." in response.text
 
 
-async def test_outcome_of_a_hum_with_several_options_names_one(world: World) -> None:
+async def test_outcome_of_a_poll_with_several_options_names_one(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await ana.send(f"/charter propose {IETF}")
-    await ana.send('/poll "Which encoding?" CBOR, JSON method:hum closes:"in 14 days"')
+    await ana.send(f'/charter propose {IETF} overrides:"methods=rough-consensus, choice"')
+    await ana.send('/poll "Which encoding?" CBOR, JSON closes:"in 14 days"')
     for actor in (ana, ben):
-        await actor.send("/vote P-1 loud none")
+        await actor.send("/vote P-1 CBOR")
     await world.advance(days=14)
     response = await ana.send('/outcome P-1 "rough consensus" "It is smaller."', expect="refusal")
     assert response.text.startswith("Effect of the outcome"), response.text
@@ -176,20 +176,6 @@ async def test_ambiguous_designation_must_say_whether_the_proposal_is_adopted(wo
     response = await ana.send('/decision respond D-1 "You are right" effect:"not adopted"')
     assert response.text.startswith("Outcome changed: Not adopted (Dissent).")
     assert [entry["adopted"] for entry in await list_audit_facts(world, "decision.challenge_answered")] == ["no"]
-
-
-async def test_casting_vote_is_recorded_as_a_determined_outcome(world: World) -> None:
-    """Debian's rule leaves a tie to the holder of the casting vote."""
-    actors = await create_group(world)
-    ana = actors[0]
-    await ana.send('/poll open "Where?" options:"Lima | Nairobi | Neither" method:ranked rule:debian')
-    for actor, order in zip(actors, ("1>2>3", "2>1>3") * 2, strict=True):
-        await actor.send(f"/poll vote P-1 {order}")
-    await world.advance(days=7)
-    assert "Tie. Lima, Nairobi. ana will cast the deciding vote by Tue 15 Dec" in read_poll_card(world)
-    assert "Lima and Nairobi are tied. You have the casting vote." in (await ana.send("/inbox")).text
-    await ana.send('/outcome P-1 Nairobi "We were in Lima last year"')
-    assert "Nairobi. Determined by ana." in read_poll_card(world)
 
 
 # Challenges and appeals
@@ -347,10 +333,10 @@ async def test_appeal_proceeds_when_no_facilitator_is_neutral(world: World) -> N
 
 
 async def test_other_facilitators_are_asked_when_an_outcome_is_overdue(world: World) -> None:
-    ana, *_ = await create_group(world, charter='ietf-rough-consensus overrides:"determination_period=2 days"')
+    ana, *_ = await create_group(world, charter=IETF)
     await ana.send("/member role @ben facilitator")
     await ana.send('/poll open "Adopt?" closes:"in 14 days"')
-    await world.advance(days=16, minutes=-1)
+    await world.advance(days=21, minutes=-1)
 
     overdue = await world.advance(days=2)
 
@@ -358,7 +344,7 @@ async def test_other_facilitators_are_asked_when_an_outcome_is_overdue(world: Wo
 
 
 async def test_facilitator_appointed_after_the_poll_is_asked_when_its_outcome_is_overdue(world: World) -> None:
-    ana, *_ = await create_group(world, charter='ietf-rough-consensus overrides:"determination_period=7 days"')
+    ana, *_ = await create_group(world, charter=IETF)
     await ana.send('/poll open "Adopt?" closes:"in 14 days"')
     await world.advance(days=15)
     await ana.send("/member role @ben facilitator")

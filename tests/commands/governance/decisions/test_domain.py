@@ -76,7 +76,7 @@ def list_permitted_designations(designations: tuple[str, ...], evidence: Consens
         # Silence counts as agreement, and eight members were silent.
         (GNSO, make_evidence(1, 1, assents=True), GNSO[1:4]),
         (GNSO, make_evidence(0, 0, assents=True), ["full consensus", "consensus"]),
-        # A hum has no votes for or against, so only an objection excludes a designation.
+        # A poll with options has no votes for or against, so only an objection excludes a designation.
         (GNSO, make_evidence(None, None), GNSO),
         (GNSO, make_evidence(None, None, open_objections=1), GNSO[1:]),
         (W3C, make_evidence(10, 0), ["unanimity", "consensus"]),

@@ -12,12 +12,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.domain.polls.methods import ABSTAIN, AGREE, NO, OBJECT, YES, VotingMethod
-from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod
+from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.results import BallotCount, PollResult
 from bot.domain.polls.thresholds import Threshold
 from bot.domain.polls.verdict import ResultReason
 from commands.governance.charters.selectors import load_presets
-from commands.polls.domain.counting.elections import count_election
 from commands.polls.domain.counting.totals import apportion_votes
 from commands.polls.domain.counting.verdict import count_poll
 from commands.polls.domain.strictness import list_weaker_rules
@@ -55,43 +54,9 @@ def test_apache_presets_match_published_cases() -> None:
         assert result.has_passed is case["passes"], case
 
 
-@pytest.mark.parametrize(
-    ("yes", "no", "passed"),
-    [(24, 8, True), (23, 9, False), (3, 1, True), (2, 1, False), (61, 10, True), (53, 26, False)],
-)
-def test_iso_preset_allows_at_most_a_quarter_against(yes: int, no: int, passed: bool) -> None:
-    """24 of 32 was 75 %; 10 of 71 was 14 % (ISO/IEC DIS 29500, 2008)."""
-    result = count_motion(load_preset_rules("iso-ballot"), yes, no, abstain=5)
-    assert result.has_passed is passed
-
-
 def test_verdict_reports_minimum_votes_in_favor() -> None:
     verdict = count_motion(PollRules(VotingMethod.VOTE, min_votes_in_favor=4), 3, 2, seats=20).verdict
     assert (verdict.reason, verdict.required_count) == (ResultReason.BELOW_THRESHOLD, 4)
-
-
-def test_debian_ratios_match_published_cases() -> None:
-    for case in load_examples("rules")["debian_supermajority"]["cases"]:
-        rules = PollRules(VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN, supermajority_ratio=Fraction(case["N"]))
-        ballots = make_counts(all={"#1>#2": case["for_"], "#2>#1": case["against"]})
-        seats = case["for_"] + case["against"]
-        result = count_poll(rules, ("Amend", "None of the above"), make_roll(all=seats), ballots)
-        assert (result.winner_keys == ("#1",)) is case["passes"], case
-        assert PollRules.from_json(rules.to_json()) == rules
-
-
-def test_debian_options_are_listed_by_most_support_and_then_least_opposition() -> None:
-    rules = PollRules(VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN)
-    rankings = [("#3>#2>#1>#4", 5), ("#3>#2=#4>#1", 2)]
-    result = count_election(rules, ("A", "B", "C", "None of the above"), 7, rankings)
-    assert result.votes_versus_default_option == (("#3", 7, 0), ("#2", 5, 0), ("#1", 5, 2))
-
-
-def test_invalid_supermajority_ratio_is_rejected() -> None:
-    with pytest.raises(ValueError, match="default option"):
-        PollRules(VotingMethod.RANKED, supermajority_ratio=Fraction(3))
-    with pytest.raises(ValueError, match="at least 1:1"):
-        PollRules(VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN, supermajority_ratio=Fraction(1, 2))
 
 
 # Balance between stakeholder groups
@@ -192,7 +157,6 @@ def test_votes_above_cap_count_towards_quorum() -> None:
     ("name", "stricter", "weaker"),
     [
         ("min_votes_in_favor", 4, 2),
-        ("max_share_against", Fraction(1, 5), Fraction(1, 2)),
         ("min_stakeholder_groups", 4, 2),
         ("max_votes_per_affiliation", 1, 3),
         ("max_votes_per_affiliation", 1, 0),
@@ -200,7 +164,7 @@ def test_votes_above_cap_count_towards_quorum() -> None:
     ],
 )
 def test_poll_may_be_stricter_than_charter(name: str, stricter: object, weaker: object) -> None:
-    charter = replace(BALANCED, min_votes_in_favor=3, max_share_against=Fraction(1, 4), max_votes_per_affiliation=2)
+    charter = replace(BALANCED, min_votes_in_favor=3, max_votes_per_affiliation=2)
     assert list_weaker_rules(replace(charter, **{name: stricter}), charter) == ()  # type: ignore[arg-type]
     assert list_weaker_rules(replace(charter, **{name: weaker}), charter) == (name,)  # type: ignore[arg-type]
 

@@ -36,7 +36,6 @@ BALLOTS = {
     VotingMethod.APPROVAL: ("#1", "#2", "#1|#2"),
     VotingMethod.RANKED: ("#1>#2>#3", "#2>#3>#1", "#3>#1"),
     VotingMethod.SCORE: ("#1=5", "#1=1|#2=4", ABSTAIN),
-    VotingMethod.HUM: ("#1=loud", "#1=soft|#2=loud", "none"),
 }
 
 
@@ -181,13 +180,6 @@ def test_secret_result_below_decision_quorum_is_withheld() -> None:
     result = publish_result(rules, roll, make_counts(a={YES: 4}))
     assert (result.verdict.reason, result.verdict.required_count) == (ResultReason.TOO_FEW_SECRET_VOTES, 6)
     assert result == publish_result(rules, roll, make_counts(a={NO: 4}))
-
-
-@pytest.mark.parametrize("voted", [4, 5])
-def test_hum_is_published_only_with_five_voters(voted: int) -> None:
-    rules = PollRules(VotingMethod.HUM, is_secret=True)
-    result = publish_result(rules, make_roll(a=8), make_counts(a={"#1=loud": voted}))
-    assert bool(result.overall_row.totals_by_choice) is (voted == 5)
 
 
 def test_small_secret_election_keeps_only_its_outcome() -> None:

@@ -93,16 +93,6 @@ def test_uncontested_candidate_needs_more_approvals_than_refusals() -> None:
     )
 
 
-def test_hum_is_divided_into_thirds() -> None:
-    volumes = []
-    for loud in range(13):
-        counts = make_counts(a={"#1=loud": loud, "none": 12 - loud})
-        volumes.append(
-            count_poll(PollRules(VotingMethod.HUM), OPTIONS, make_roll(a=12), counts).overall_row.count("#1")
-        )
-    assert volumes == [1] * 4 + [2] * 5 + [3] * 4
-
-
 @pytest.mark.parametrize(("base", "size"), [("voting", 5), ("cast", 7), ("roll", 9)])
 def test_house_threshold_is_measured_against_its_base(base: str, size: int) -> None:
     house = ResultRow("a", 9, 9, 7, totals_by_choice=(("yes", 3), ("no", 2), ("abstain", 2)))

@@ -19,7 +19,7 @@ from bot.domain.polls.houses import (
     list_failing_houses,
     parse_house_thresholds,
 )
-from bot.domain.polls.methods import ABSTAIN, INPUT_ONLY_METHODS, OPEN_CALL_METHODS, BallotType, VotingMethod
+from bot.domain.polls.methods import ABSTAIN, OPEN_CALL_METHODS, BallotType, VotingMethod
 from bot.domain.polls.poll_rules import PollRules, RollSize, TallyMethod
 from bot.domain.polls.results import BallotCount, PollResult, ResultRow
 from bot.domain.polls.thresholds import Threshold, ThresholdBase
@@ -37,9 +37,7 @@ from tests.support.samples.poll_cases import BASIC_METHODS, load_examples, make_
 
 CITIES = ("Geneva", "Nairobi", "Montevideo")
 OTHER_METHODS = tuple(
-    method
-    for method in VotingMethod
-    if method not in (*BASIC_METHODS, *INPUT_ONLY_METHODS) and method not in OPEN_CALL_METHODS
+    method for method in VotingMethod if method not in BASIC_METHODS and method not in OPEN_CALL_METHODS
 )
 GROUPS = make_roll(government=6, civil=4, private=5)
 
@@ -64,16 +62,12 @@ def count_ballots(choices: Mapping[str, int], method: VotingMethod, **rules: obj
 @pytest.mark.parametrize(
     ("method", "text", "stored"),
     [
-        (VotingMethod.GRADIENTS, "3", "step-3"),
-        (VotingMethod.GRADIENTS, "step-8", "step-8"),
-        (VotingMethod.FIST_TO_FIVE, "0", "fist-0"),
         (VotingMethod.CONSENSUS_CALL, "abstain", ABSTAIN),
         (VotingMethod.ROUGH_CONSENSUS, "I can live with it", "live"),
         (VotingMethod.ROUGH_CONSENSUS, "Je peux m’en accommoder", "live"),
         (VotingMethod.ROUGH_CONSENSUS, "support", "live"),
         (VotingMethod.ROUGH_CONSENSUS, "I support.", "live"),
         (VotingMethod.CONSENSUS_CALL, "In favour", "agree"),
-        (VotingMethod.HOUSES, "oui", "yes"),
         (VotingMethod.RANKED, "Nairobi > Geneva = montevideo", "#2>#1=#3"),
         (VotingMethod.RANKED, "2>1", "#2>#1"),
         (VotingMethod.RANKED, "3 = 1 > 2", "#1=#3>#2"),
@@ -87,14 +81,11 @@ def count_ballots(choices: Mapping[str, int], method: VotingMethod, **rules: obj
         (VotingMethod.SCORE, "Nairobi 4, geneva: 2", "#1=2|#2=4"),
         (VotingMethod.SCORE, "0,0,0", ALL_LOWEST_RATINGS_CHOICE),
         (VotingMethod.SCORE, "abstain", ABSTAIN),
-        (VotingMethod.HUM, "1=loud | 3=soft", "#1=loud|#3=soft"),
-        (VotingMethod.HUM, "none", ALL_LOWEST_RATINGS_CHOICE),
         (VotingMethod.AVAILABILITY, "aucun", ALL_LOWEST_RATINGS_CHOICE),
         (VotingMethod.AVAILABILITY, "yes maybe no", "#1=yes|#2=maybe"),
         (VotingMethod.AVAILABILITY, "2=peut-être", "#2=maybe"),
         (VotingMethod.AVAILABILITY, "1 yes, 3 maybe", "#1=yes|#3=maybe"),
         (VotingMethod.AVAILABILITY, "all", "#1=yes|#2=yes|#3=yes"),
-        (VotingMethod.HUM, "1 loud, Nairobi soft", "#1=loud|#2=soft"),
     ],
 )
 def test_valid_ballot_parses_to_stored_choice(method: VotingMethod, text: str, stored: str) -> None:
@@ -105,8 +96,6 @@ def test_valid_ballot_parses_to_stored_choice(method: VotingMethod, text: str, s
 @pytest.mark.parametrize(
     ("method", "text", "code"),
     [
-        (VotingMethod.GRADIENTS, "9", ChoiceErrorCode.UNKNOWN),
-        (VotingMethod.FIST_TO_FIVE, "6", ChoiceErrorCode.UNKNOWN),
         (VotingMethod.RANKED, "1 > 2 = 1", ChoiceErrorCode.DUPLICATE),
         (VotingMethod.RANKED, "1 > abstain", ChoiceErrorCode.TOO_MANY),
         (VotingMethod.RANKED, "1 > Paris", ChoiceErrorCode.UNKNOWN),
@@ -115,8 +104,8 @@ def test_valid_ballot_parses_to_stored_choice(method: VotingMethod, text: str, s
         (VotingMethod.SCORE, "6 0 0", ChoiceErrorCode.INVALID_RATING),
         (VotingMethod.SCORE, "5 0", ChoiceErrorCode.INVALID_RATING),
         (VotingMethod.SCORE, "1=2, 1=3", ChoiceErrorCode.DUPLICATE),
-        (VotingMethod.HUM, "1=roaring", ChoiceErrorCode.INVALID_RATING),
-        (VotingMethod.HUM, "4=loud", ChoiceErrorCode.UNKNOWN),
+        (VotingMethod.AVAILABILITY, "1=roaring", ChoiceErrorCode.INVALID_RATING),
+        (VotingMethod.AVAILABILITY, "4=yes", ChoiceErrorCode.UNKNOWN),
         (VotingMethod.AVAILABILITY, "", ChoiceErrorCode.EMPTY),
     ],
 )
@@ -206,34 +195,12 @@ def test_result_and_rules_round_trip_through_json(
     assert PollRules.from_json(rules.to_json()) == rules
 
 
-@pytest.mark.parametrize("method", [method for method in VotingMethod if method not in INPUT_ONLY_METHODS])
-def test_abstention_can_be_disallowed(method: VotingMethod) -> None:
-    rules, options = PollRules(method, forbids_abstention=True), make_options(method)
-    assert ABSTAIN not in list_choices(rules, options)
-    if ABSTAIN in list_choices(PollRules(method), options):
-        with pytest.raises(InvalidChoiceError):
-            parse_choice(rules, options, "abstain")
-
-
 # Individual methods
 
 
-def test_gradients_need_majority_and_no_veto() -> None:
-    assert count_ballots({"step-1": 2, "step-6": 1, "step-7": 1, "step-4": 4}, VotingMethod.GRADIENTS).has_passed
-    stopped = count_ballots({"step-1": 8, "step-8": 1}, VotingMethod.GRADIENTS).verdict
-    assert (stopped.reason, stopped.in_favor_count, stopped.blocking_count) == (ResultReason.BLOCKED, 8, 1)
-    assert not count_ballots({"step-1": 1, "step-5": 1}, VotingMethod.GRADIENTS).has_passed  # Half is not a majority.
-
-
-def test_fist_to_five_needs_three_fingers_from_everyone() -> None:
-    assert count_ballots({"fist-3": 5, "abstain": 5}, VotingMethod.FIST_TO_FIVE).has_passed
-    assert not count_ballots({"abstain": 5}, VotingMethod.FIST_TO_FIVE).has_passed
-    assert count_ballots({"fist-5": 9, "fist-2": 1}, VotingMethod.FIST_TO_FIVE).verdict.reason is ResultReason.BLOCKED
-
-
 def test_silence_counts_as_assent() -> None:
-    assert count_ballots({}, VotingMethod.LAZY_CONSENSUS).has_passed
-    assert not count_ballots({"agree": 9, "object": 1}, VotingMethod.LAZY_CONSENSUS).has_passed
+    assert count_ballots({}, VotingMethod.CONSENSUS_CALL).has_passed
+    assert not count_ballots({"agree": 9, "object": 1}, VotingMethod.CONSENSUS_CALL).has_passed
     assert count_ballots({"abstain": 3}, VotingMethod.CONSENSUS_CALL).has_passed
     assert count_ballots({"agree": 2}, VotingMethod.CONSENSUS_CALL, min_votes_in_favor=2).has_passed
     assert count_ballots({}, VotingMethod.CONSENSUS_CALL, min_votes_in_favor=2).has_passed
@@ -245,14 +212,6 @@ def test_silence_counts_as_assent() -> None:
 def test_rough_consensus_needs_determination() -> None:
     nearly = count_ballots({"live": 9, "object": 1}, VotingMethod.ROUGH_CONSENSUS)
     assert (nearly.has_passed, nearly.verdict.reason) == (False, ResultReason.NEEDS_DETERMINATION)
-
-
-def test_hum_reports_volume() -> None:
-    result = count_ballots({"#1=loud": 5}, VotingMethod.HUM, is_secret=True)
-    assert (result.has_passed, result.overall_row.totals_by_choice) == (
-        False,
-        (("#1", 3), ("#2", 1), ("#3", 1)),
-    )
 
 
 def test_highest_total_score_wins() -> None:
@@ -281,15 +240,6 @@ def test_tied_ranked_poll_reports_tied_options() -> None:
         ResultReason.TIE,
         (("#1", None), ("#2", None)),
     )
-
-
-def test_debian_default_option_wins_without_quorum() -> None:
-    ten = make_roll(all=10)  # 3Q is 4.74, so the quorum is five.
-    rules = PollRules(VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN)
-    enough = count_poll(rules, CITIES, ten, [BallotCount("all", "#1>#3", 5)])
-    assert (enough.has_passed, enough.winner_keys) == (True, ("#1",))
-    short = count_poll(rules, CITIES, ten, [BallotCount("all", "#1>#3", 4)])
-    assert (short.has_passed, short.winner_keys) == (False, ("#3",))
 
 
 @pytest.mark.parametrize("counting", list(TallyMethod))
@@ -357,7 +307,7 @@ def test_house_thresholds_match_published_table() -> None:
 
 
 def test_only_non_empty_stakeholder_groups_are_houses() -> None:
-    rules = PollRules(VotingMethod.HOUSES, house_thresholds=parse_house_thresholds("2/3 each"))
+    rules = PollRules(VotingMethod.VOTE, house_thresholds=parse_house_thresholds("2/3 each"))
     voter_roll = (*make_roll(north=6, south=9, empty=0), RollSize("", 3, 3))
     rows = [BallotCount("north", "yes", 4), BallotCount("south", "yes", 6)]
     assert count_poll(rules, (), voter_roll, [*rows, BallotCount("", "no", 3)]).has_passed
@@ -381,7 +331,12 @@ def test_invalid_house_thresholds_are_rejected(text: str) -> None:
 
 def test_motion_fails_without_houses() -> None:
     unaffiliated = (RollSize("", 4, 4),)
-    assert not count_poll(PollRules(VotingMethod.HOUSES), (), unaffiliated, [BallotCount("", "yes", 4)]).has_passed
+    assert not count_poll(
+        PollRules(VotingMethod.VOTE, house_thresholds=parse_house_thresholds(">1/2 each")),
+        (),
+        unaffiliated,
+        [BallotCount("", "yes", 4)],
+    ).has_passed
 
 
 @pytest.mark.parametrize(

@@ -57,10 +57,9 @@ def test_quorum_can_be_all_available_voters(
 @pytest.mark.parametrize(
     ("rules", "minimum"),
     [
-        (PollRules(VotingMethod.HOUSES), 2),
+        (PollRules(VotingMethod.VOTE, house_thresholds=parse_house_thresholds(">1/2 each")), 2),
         (PollRules(VotingMethod.VOTE, is_secret=True), 2),
         (PollRules(VotingMethod.VOTE, min_votes_in_favor=3), 3),
-        (PollRules(VotingMethod.RANKED, tally_method=TallyMethod.DEBIAN), 3),
     ],
 )
 def test_rules_need_a_minimum_of_voters(rules: PollRules, minimum: int) -> None:

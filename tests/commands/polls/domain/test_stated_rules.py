@@ -16,7 +16,7 @@ from commands.polls.views.decision_rule import describe_decision_rule, format_si
 ROLL = (RollSize("government", 6, 6), RollSize("business", 2, 2))
 
 
-@pytest.mark.parametrize("method", ["consent", "call-for-consensus", "lazy-consensus"])
+@pytest.mark.parametrize("method", ["consent", "call-for-consensus"])
 @pytest.mark.parametrize(
     "settings",
     [

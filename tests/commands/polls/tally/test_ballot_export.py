@@ -21,7 +21,7 @@ RANKED = PollRules(VotingMethod.RANKED)
 def test_file_has_the_seats_withdrawals_ballots_and_names() -> None:
     rules = replace(RANKED, tally_method=TallyMethod.SCOTTISH_STV, seat_count=2, withdrawn_option_numbers=(2,))
     votes = [("Ana (#1)", "#1>#2", 1), ("", "#2=#3>#1", 4), ("Ben", "abstain", 1)]
-    export = export_ballots("P-3", "Where do we meet?", OPTIONS, rules, 20, votes)
+    export = export_ballots("P-3", "Where do we meet?", OPTIONS, rules, votes)
     assert export is not None
     assert export.filename == "P-3.blt"
     assert export.file_content.splitlines() == [
@@ -49,6 +49,6 @@ def test_file_has_the_seats_withdrawals_ballots_and_names() -> None:
 def test_exported_count_matches_the_result(rules: PollRules, votes: dict[str, int]) -> None:
     result = count_poll(rules, OPTIONS, make_roll(all=20), [BallotCount("all", *item) for item in votes.items()])
     named = [(f"Ana {number}", choice, 1) for choice, count in votes.items() for number in range(count)]
-    export = export_ballots("P-3", "Where do we meet?", OPTIONS, rules, 20, named)
+    export = export_ballots("P-3", "Where do we meet?", OPTIONS, rules, named)
     assert export is not None
     assert tuple(map(format_option_key, export.tally.elected_and_tied_options)) == result.winner_keys

@@ -180,7 +180,7 @@ def test_roll_threshold_reports_votes_needed() -> None:
 
 
 def test_failing_house_is_named() -> None:
-    rules = PollRules(VotingMethod.HOUSES, house_thresholds=parse_house_thresholds(">1/3 each | >2/3 one"))
+    rules = PollRules(VotingMethod.VOTE, house_thresholds=parse_house_thresholds(">1/3 each | >2/3 one"))
     verdict = get_verdict(rules, *make_counts(government={"yes": 2}, civil={"no": 4}, private={"yes": 2}))
     assert (verdict.reason, verdict.failing_group_names, verdict.tested_group_count) == (
         ResultReason.GROUPS_AGAINST,
