@@ -4,7 +4,7 @@ The week has two binding polls with 40% turnout, five action items, a rotation, 
 Its cost includes every command, job and message, but no chat platform. The second of two such weeks is measured,
 because a week's results are sent with the messages of the next.
 
-This file also runs in a checkout of 0.1.0, so that versions can be compared: `python -m benchmarks.week 200`.
+To measure one size, as when comparing two checkouts: `python -m benchmarks.week 200`.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "0011"
+revision = "0012"
 down_revision = None
 branch_labels = None
 depends_on = None
@@ -390,7 +390,6 @@ def upgrade() -> None:
         ),
         sa.Column("seat_count", sa.Integer(), nullable=False),
         sa.Column("term_ends_at", sa.DateTime(timezone=True), nullable=False),
-        sa.Column("affiliation_limit", sa.Integer(), nullable=True),
         sa.Column("timezone", sa.String(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_election_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_election")),
@@ -500,7 +499,6 @@ def upgrade() -> None:
         ),
         sa.Column("message_subject", sa.String(), nullable=True),
         sa.Column("address", sa.String(), nullable=True),
-        sa.Column("is_confidential", sa.Boolean(), nullable=False),
         sa.Column("updated_at", sa.DateTime(timezone=True), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_notification_group_id_group")),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_notification_person_id_person")),
@@ -711,9 +709,7 @@ def upgrade() -> None:
                 "standing",
                 "withdrawn",
                 "elected",
-                "offered_vacancy",
                 "declined",
-                "filled_vacancy",
                 name="candidatestatus",
                 native_enum=False,
                 length=None,
@@ -725,20 +721,9 @@ def upgrade() -> None:
         sa.Column("term_number", sa.Integer(), nullable=False),
         sa.Column("option_number", sa.Integer(), nullable=True),
         sa.Column("rank", sa.Integer(), nullable=True),
-        sa.Column("has_seat", sa.Boolean(), nullable=False),
         sa.Column("has_term_ended", sa.Boolean(), nullable=False),
         sa.Column("is_term_at_stake", sa.Boolean(), nullable=False),
         sa.Column("nomination_seq", sa.Integer(), nullable=True),
-        sa.Column("offered_at", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("was_passed_over", sa.Boolean(), nullable=False),
-        sa.Column(
-            "blocking_seat_limit",
-            sa.Enum(
-                "stakeholder_group", "region", "organisation", name="seatlimitkind", native_enum=False, length=None
-            ),
-            nullable=True,
-        ),
-        sa.Column("blocking_seat_count", sa.Integer(), nullable=True),
         sa.ForeignKeyConstraint(["election_id"], ["election.id"], name=op.f("fk_candidate_election_id_election")),
         sa.ForeignKeyConstraint(
             ["group_id", "participant_number"],
@@ -1103,31 +1088,6 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("rotation_id", "stakeholder_id", name=op.f("pk_rotation_stakeholder")),
     )
     op.create_table(
-        "seat_limit",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column(
-            "kind",
-            sa.Enum(
-                "stakeholder_group", "region", "organisation", name="seatlimitkind", native_enum=False, length=None
-            ),
-            nullable=False,
-        ),
-        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
-        sa.Column("region", sa.String(), nullable=False),
-        sa.Column("maximum", sa.Integer(), nullable=False),
-        sa.Column("is_percentage", sa.Boolean(), nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_seat_limit_group_id_group")),
-        sa.ForeignKeyConstraint(
-            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_seat_limit_stakeholder_id_stakeholder")
-        ),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_seat_limit")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("seat_limit", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_seat_limit_group_id"), ["group_id"], unique=False)
-
-    op.create_table(
         "webhook",
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
@@ -1238,7 +1198,6 @@ def upgrade() -> None:
         sa.Column("audit_salt", sa.String(), nullable=False),
         sa.Column("purpose", sa.String(), nullable=True),
         sa.Column("participant_numbers", sa.Text(), nullable=False),
-        sa.Column("previous_poll_id", sa.Integer(), nullable=True),
         sa.Column("meeting_number", sa.Integer(), nullable=True),
         sa.Column(
             "method",
@@ -1281,7 +1240,6 @@ def upgrade() -> None:
         ),
         sa.Column("is_binding", sa.Boolean(), nullable=False),
         sa.Column("is_check_in", sa.Boolean(), nullable=False),
-        sa.Column("publishes_responses_together", sa.Boolean(), nullable=False),
         sa.Column("roll_sizes", sa.Text(), nullable=False),
         sa.Column(
             "state",
@@ -1301,10 +1259,6 @@ def upgrade() -> None:
         sa.Column("event_starts_at", sa.DateTime(timezone=True), nullable=True),
         sa.Column("event_updated_at", sa.DateTime(timezone=True), nullable=True),
         sa.Column("event_revision", sa.Integer(), nullable=False),
-        sa.Column("parent_id", sa.Integer(), nullable=True),
-        sa.Column("item_number", sa.String(), nullable=False),
-        sa.Column("item_count", sa.Integer(), nullable=False),
-        sa.Column("last_checked_membership_id", sa.Integer(), nullable=True),
         sa.ForeignKeyConstraint(
             ["group_id", "meeting_number"],
             ["meeting.group_id", "meeting.number"],
@@ -1316,10 +1270,8 @@ def upgrade() -> None:
             name=op.f("fk_poll_group_id_proposer_number_participant"),
         ),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_group_id_group")),
-        sa.ForeignKeyConstraint(["parent_id"], ["poll.id"], name=op.f("fk_poll_parent_id_poll")),
-        sa.ForeignKeyConstraint(["previous_poll_id"], ["poll.id"], name=op.f("fk_poll_previous_poll_id_poll")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_poll")),
-        sa.UniqueConstraint("group_id", "number", "item_number", name=op.f("uq_poll_group_id_number_item_number")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_poll_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_poll_key")),
         sqlite_autoincrement=True,
     )
@@ -1327,7 +1279,6 @@ def upgrade() -> None:
         batch_op.create_index("ix_poll_group_end", ["group_id", "ended_at"], unique=False)
         batch_op.create_index("ix_poll_group_event", ["group_id", "event_starts_at"], unique=False)
         batch_op.create_index("ix_poll_group_state", ["group_id", "state"], unique=False)
-        batch_op.create_index(batch_op.f("ix_poll_parent_id"), ["parent_id"], unique=False)
 
     op.create_table(
         "reminder_addressee",
@@ -1366,7 +1317,6 @@ def upgrade() -> None:
         sa.Column("webhook_key", sa.String(), nullable=False),
         sa.Column("decision_short_id", sa.String(), nullable=False),
         sa.Column("state_hash", sa.String(), nullable=False),
-        sa.Column("is_implemented", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(["webhook_key"], ["webhook.key"], name=op.f("fk_sent_decision_webhook_key_webhook")),
         sa.PrimaryKeyConstraint("webhook_key", "decision_short_id", name=op.f("pk_sent_decision")),
     )
@@ -1461,6 +1411,56 @@ def upgrade() -> None:
         batch_op.create_index(batch_op.f("ix_turn_swap_turn_id"), ["swap_turn_id"], unique=False)
 
     op.create_table(
+        "action_item",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum("open", "done", "cancelled", name="actionitemstatus", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("label", sa.String(), nullable=False),
+        sa.Column("normalized_label", sa.String(), nullable=False),
+        sa.Column("link", sa.String(), nullable=True),
+        sa.Column("result", sa.String(), nullable=False),
+        sa.Column("creator_number", sa.Integer(), nullable=False),
+        sa.Column("created_at", sa.DateTime(timezone=True), nullable=False),
+        sa.Column("changed_at", sa.DateTime(timezone=True), nullable=False),
+        sa.Column("due_at", sa.DateTime(timezone=True), nullable=True),
+        sa.Column("due_timezone", sa.String(), nullable=True),
+        sa.Column("ended_at", sa.DateTime(timezone=True), nullable=True),
+        sa.Column("calendar_sequence", sa.Integer(), nullable=False),
+        sa.Column("is_for_each", sa.Boolean(), nullable=False),
+        sa.Column("series", sa.Text(), nullable=True),
+        sa.Column("occurrence_at", sa.DateTime(timezone=True), nullable=True),
+        sa.Column("previous_id", sa.Integer(), nullable=True),
+        sa.Column("first_id", sa.Integer(), nullable=True),
+        sa.Column("poll_id", sa.Integer(), nullable=True),
+        sa.ForeignKeyConstraint(["first_id"], ["action_item.id"], name=op.f("fk_action_item_first_id_action_item")),
+        sa.ForeignKeyConstraint(
+            ["group_id", "creator_number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_action_item_group_id_creator_number_participant"),
+        ),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_action_item_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_action_item_poll_id_poll")),
+        sa.ForeignKeyConstraint(
+            ["previous_id"], ["action_item.id"], name=op.f("fk_action_item_previous_id_action_item")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_action_item")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_action_item_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_action_item_key")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("action_item", schema=None) as batch_op:
+        batch_op.create_index("ix_action_item_due", ["group_id", "state", "due_at"], unique=False)
+        batch_op.create_index("ix_action_item_poll", ["group_id", "poll_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_action_item_previous_id"), ["previous_id"], unique=False)
+
+    op.create_table(
         "agreement",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("agreed_on", sa.Date(), nullable=False),
@@ -1490,7 +1490,6 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column("item_number", sa.String(), nullable=False),
         sa.Column(
             "state",
             sa.Enum(
@@ -1514,10 +1513,7 @@ def upgrade() -> None:
         sa.Column("rationale_seq", sa.Integer(), nullable=True),
         sa.Column("challenge_until", sa.DateTime(timezone=True), nullable=True),
         sa.Column("appeal_until", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("appeal_suspended_until", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("review_at", sa.DateTime(timezone=True), nullable=True),
         sa.Column("replaced_by_id", sa.Integer(), nullable=True),
-        sa.Column("status_requested_at", sa.DateTime(timezone=True), nullable=True),
         sa.Column("changed_seq", sa.Integer(), nullable=False),
         sa.Column("changed_at", sa.DateTime(timezone=True), nullable=False),
         sa.ForeignKeyConstraint(
@@ -1529,18 +1525,15 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_decision_poll_id_poll")),
         sa.ForeignKeyConstraint(["replaced_by_id"], ["decision.id"], name=op.f("fk_decision_replaced_by_id_decision")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_decision")),
-        sa.UniqueConstraint("group_id", "number", "item_number", name=op.f("uq_decision_group_id_number_item_number")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_decision_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_decision_key")),
         sa.UniqueConstraint("poll_id", name=op.f("uq_decision_poll_id")),
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("decision", schema=None) as batch_op:
-        batch_op.create_index("ix_decision_challenge", ["group_id", "challenge_until"], unique=False)
         batch_op.create_index("ix_decision_changed", ["group_id", "changed_at"], unique=False)
-        batch_op.create_index("ix_decision_follow_up", ["group_id", "status_requested_at"], unique=False)
         batch_op.create_index("ix_decision_group_state", ["group_id", "state"], unique=False)
         batch_op.create_index(batch_op.f("ix_decision_replaced_by_id"), ["replaced_by_id"], unique=False)
-        batch_op.create_index("ix_decision_review", ["group_id", "review_at"], unique=False)
 
     op.create_table(
         "disclosure",
@@ -1798,7 +1791,6 @@ def upgrade() -> None:
             "kind",
             sa.Enum(
                 "objection",
-                "comment",
                 "public_comment",
                 "discussion_comment",
                 name="objectionkind",
@@ -1812,7 +1804,6 @@ def upgrade() -> None:
             sa.Enum(
                 "open",
                 "answered",
-                "response_withheld",
                 "resolved",
                 "overruled",
                 "withdrawn",
@@ -1825,7 +1816,6 @@ def upgrade() -> None:
             nullable=False,
         ),
         sa.Column("author_number", sa.Integer(), nullable=False),
-        sa.Column("is_anonymous", sa.Boolean(), nullable=False),
         sa.Column("stakeholder", sa.String(), nullable=False),
         sa.Column("raised_at", sa.DateTime(timezone=True), nullable=False),
         sa.Column("text_seq", sa.Integer(), nullable=False),
@@ -1843,8 +1833,6 @@ def upgrade() -> None:
         sa.Column("response_seq", sa.Integer(), nullable=True),
         sa.Column("ruled_by_number", sa.Integer(), nullable=True),
         sa.Column("ruling_seq", sa.Integer(), nullable=True),
-        sa.Column("mailing_list_post", sa.String(), nullable=True),
-        sa.Column("is_unconfirmed", sa.Boolean(), nullable=False),
         sa.Column("parent_id", sa.Integer(), nullable=True),
         sa.Column("edited_at", sa.DateTime(timezone=True), nullable=True),
         sa.ForeignKeyConstraint(
@@ -1875,8 +1863,8 @@ def upgrade() -> None:
             "ix_objection_own",
             ["poll_id", "author_number", "kind"],
             unique=True,
-            sqlite_where=sa.text("NOT is_unconfirmed AND kind <> 'discussion_comment'"),
-            postgresql_where=sa.text("NOT is_unconfirmed AND kind <> 'discussion_comment'"),
+            sqlite_where=sa.text("kind <> 'discussion_comment'"),
+            postgresql_where=sa.text("kind <> 'discussion_comment'"),
         )
         batch_op.create_index(
             "ix_objection_parent",
@@ -1961,13 +1949,10 @@ def upgrade() -> None:
         sa.Column("election_id", sa.Integer(), nullable=True),
         sa.Column("charter_id", sa.Integer(), nullable=True),
         sa.Column("recall", sa.Text(), nullable=True),
-        sa.Column("amended_item_id", sa.Integer(), nullable=True),
-        sa.Column("amendments", sa.Text(), nullable=True),
         sa.Column("audit_question", sa.String(), nullable=True),
         sa.Column("requires_half_turnout", sa.Boolean(), nullable=False),
         sa.Column("failure", sa.String(), nullable=True),
         sa.Column("failed_at", sa.DateTime(timezone=True), nullable=True),
-        sa.ForeignKeyConstraint(["amended_item_id"], ["poll.id"], name=op.f("fk_poll_motion_amended_item_id_poll")),
         sa.ForeignKeyConstraint(["charter_id"], ["charter.id"], name=op.f("fk_poll_motion_charter_id_charter")),
         sa.ForeignKeyConstraint(["election_id"], ["election.id"], name=op.f("fk_poll_motion_election_id_election")),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_motion_poll_id_poll")),
@@ -2013,24 +1998,6 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_secret_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_secret")),
     )
-    op.create_table(
-        "poll_tie",
-        sa.Column("poll_id", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("tied_options", sa.Text(), nullable=False),
-        sa.Column("ranking_counts", sa.Text(), nullable=False),
-        sa.Column("draw_sources", sa.Text(), nullable=False),
-        sa.Column("previous_draw_sources", sa.Text(), nullable=False),
-        sa.Column("draw_values", sa.Text(), nullable=False),
-        sa.Column("drawn_order", sa.Text(), nullable=False),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_tie_group_id_group")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_tie_poll_id_poll")),
-        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_tie")),
-        sqlite_with_rowid=False,
-    )
-    with op.batch_alter_table("poll_tie", schema=None) as batch_op:
-        batch_op.create_index("ix_poll_tie_open", ["group_id", "drawn_order"], unique=False)
-
     op.create_table(
         "scheduling_poll",
         sa.Column("poll_id", sa.Integer(), nullable=False),
@@ -2118,66 +2085,52 @@ def upgrade() -> None:
         batch_op.create_index("ix_absence_end", ["membership_id", "ends_at"], unique=False)
 
     op.create_table(
-        "action_item",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("key", sa.String(), nullable=False),
+        "action_assignee",
+        sa.Column("action_item_id", sa.Integer(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column(
-            "state",
-            sa.Enum("open", "done", "cancelled", name="actionitemstatus", native_enum=False, length=None),
-            nullable=False,
-        ),
-        sa.Column("text", sa.String(), nullable=False),
-        sa.Column("label", sa.String(), nullable=False),
-        sa.Column("normalized_label", sa.String(), nullable=False),
-        sa.Column("link", sa.String(), nullable=True),
-        sa.Column("result", sa.String(), nullable=False),
-        sa.Column("creator_number", sa.Integer(), nullable=False),
-        sa.Column("created_at", sa.DateTime(timezone=True), nullable=False),
-        sa.Column("changed_at", sa.DateTime(timezone=True), nullable=False),
-        sa.Column("due_at", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("due_timezone", sa.String(), nullable=True),
-        sa.Column("ended_at", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("calendar_sequence", sa.Integer(), nullable=False),
-        sa.Column("is_for_each", sa.Boolean(), nullable=False),
-        sa.Column("series", sa.Text(), nullable=True),
-        sa.Column("occurrence_at", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("previous_id", sa.Integer(), nullable=True),
-        sa.Column("first_id", sa.Integer(), nullable=True),
-        sa.Column("poll_id", sa.Integer(), nullable=True),
-        sa.Column("suspending_decision_id", sa.Integer(), nullable=True),
-        sa.Column("mediated_decision_id", sa.Integer(), nullable=True),
-        sa.Column("mediated_objection_id", sa.Integer(), nullable=True),
-        sa.ForeignKeyConstraint(["first_id"], ["action_item.id"], name=op.f("fk_action_item_first_id_action_item")),
+        sa.Column("participant_number", sa.Integer(), nullable=False),
+        sa.Column("assigner_number", sa.Integer(), nullable=True),
+        sa.Column("assigned_at", sa.DateTime(timezone=True), nullable=True),
+        sa.Column("was_declined", sa.Boolean(), nullable=False),
+        sa.Column("done_at", sa.DateTime(timezone=True), nullable=True),
         sa.ForeignKeyConstraint(
-            ["group_id", "creator_number"],
+            ["action_item_id"], ["action_item.id"], name=op.f("fk_action_assignee_action_item_id_action_item")
+        ),
+        sa.ForeignKeyConstraint(
+            ["group_id", "assigner_number"],
             ["participant.group_id", "participant.number"],
-            name=op.f("fk_action_item_group_id_creator_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_action_item_group_id_group")),
-        sa.ForeignKeyConstraint(
-            ["mediated_decision_id"], ["decision.id"], name=op.f("fk_action_item_mediated_decision_id_decision")
+            name=op.f("fk_action_assignee_group_id_assigner_number_participant"),
         ),
         sa.ForeignKeyConstraint(
-            ["mediated_objection_id"], ["objection.id"], name=op.f("fk_action_item_mediated_objection_id_objection")
+            ["group_id", "participant_number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_action_assignee_group_id_participant_number_participant"),
         ),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_action_item_poll_id_poll")),
+        sa.PrimaryKeyConstraint("action_item_id", "participant_number", name=op.f("pk_action_assignee")),
+    )
+    op.create_table(
+        "action_audience",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("action_item_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("participant_number", sa.Integer(), nullable=True),
+        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
         sa.ForeignKeyConstraint(
-            ["previous_id"], ["action_item.id"], name=op.f("fk_action_item_previous_id_action_item")
+            ["action_item_id"], ["action_item.id"], name=op.f("fk_action_audience_action_item_id_action_item")
         ),
         sa.ForeignKeyConstraint(
-            ["suspending_decision_id"], ["decision.id"], name=op.f("fk_action_item_suspending_decision_id_decision")
+            ["group_id", "participant_number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_action_audience_group_id_participant_number_participant"),
         ),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_action_item")),
-        sa.UniqueConstraint("group_id", "number", name=op.f("uq_action_item_group_id_number")),
-        sa.UniqueConstraint("key", name=op.f("uq_action_item_key")),
+        sa.ForeignKeyConstraint(
+            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_action_audience_stakeholder_id_stakeholder")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_action_audience")),
         sqlite_autoincrement=True,
     )
-    with op.batch_alter_table("action_item", schema=None) as batch_op:
-        batch_op.create_index("ix_action_item_due", ["group_id", "state", "due_at"], unique=False)
-        batch_op.create_index("ix_action_item_poll", ["group_id", "poll_id"], unique=False)
-        batch_op.create_index(batch_op.f("ix_action_item_previous_id"), ["previous_id"], unique=False)
+    with op.batch_alter_table("action_audience", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_action_audience_action_item_id"), ["action_item_id"], unique=False)
 
     op.create_table(
         "appeal_case",
@@ -2260,7 +2213,6 @@ def upgrade() -> None:
         ),
         sa.Column("entered_by_number", sa.Integer(), nullable=True),
         sa.Column("changed_seq", sa.Integer(), nullable=True),
-        sa.Column("is_unfinished", sa.Boolean(), nullable=False),
         sa.Column("is_inherited", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(
             ["group_id", "entered_by_number"],
@@ -2356,6 +2308,31 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("objection_id", "participant_number", name=op.f("pk_objection_supporter")),
     )
     op.create_table(
+        "progress_note",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("action_item_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("author_number", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("text_seq", sa.Integer(), nullable=False),
+        sa.Column("created_at", sa.DateTime(timezone=True), nullable=False),
+        sa.Column("edited_at", sa.DateTime(timezone=True), nullable=True),
+        sa.Column("is_deleted", sa.Boolean(), nullable=False),
+        sa.Column("hiding_seq", sa.Integer(), nullable=True),
+        sa.ForeignKeyConstraint(
+            ["action_item_id"], ["action_item.id"], name=op.f("fk_progress_note_action_item_id_action_item")
+        ),
+        sa.ForeignKeyConstraint(
+            ["group_id", "author_number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_progress_note_group_id_author_number_participant"),
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_progress_note")),
+        sa.UniqueConstraint("action_item_id", "number", name=op.f("uq_progress_note_action_item_id_number")),
+        sqlite_autoincrement=True,
+    )
+    op.create_table(
         "roll_entry",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("membership_id", sa.Integer(), nullable=False),
@@ -2417,54 +2394,6 @@ def upgrade() -> None:
         batch_op.create_index(batch_op.f("ix_voter_history_membership_id"), ["membership_id"], unique=False)
 
     op.create_table(
-        "action_assignee",
-        sa.Column("action_item_id", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("participant_number", sa.Integer(), nullable=False),
-        sa.Column("assigner_number", sa.Integer(), nullable=True),
-        sa.Column("assigned_at", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("was_declined", sa.Boolean(), nullable=False),
-        sa.Column("done_at", sa.DateTime(timezone=True), nullable=True),
-        sa.ForeignKeyConstraint(
-            ["action_item_id"], ["action_item.id"], name=op.f("fk_action_assignee_action_item_id_action_item")
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "assigner_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_action_assignee_group_id_assigner_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "participant_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_action_assignee_group_id_participant_number_participant"),
-        ),
-        sa.PrimaryKeyConstraint("action_item_id", "participant_number", name=op.f("pk_action_assignee")),
-    )
-    op.create_table(
-        "action_audience",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("action_item_id", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("participant_number", sa.Integer(), nullable=True),
-        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
-        sa.ForeignKeyConstraint(
-            ["action_item_id"], ["action_item.id"], name=op.f("fk_action_audience_action_item_id_action_item")
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "participant_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_action_audience_group_id_participant_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(
-            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_action_audience_stakeholder_id_stakeholder")
-        ),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_action_audience")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("action_audience", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_action_audience_action_item_id"), ["action_item_id"], unique=False)
-
-    op.create_table(
         "appeal_supporter",
         sa.Column("case_id", sa.Integer(), nullable=False),
         sa.Column("participant_number", sa.Integer(), nullable=False),
@@ -2477,31 +2406,6 @@ def upgrade() -> None:
         ),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_appeal_supporter_group_id_group")),
         sa.PrimaryKeyConstraint("case_id", "participant_number", name=op.f("pk_appeal_supporter")),
-    )
-    op.create_table(
-        "progress_note",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("action_item_id", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column("author_number", sa.Integer(), nullable=False),
-        sa.Column("text", sa.String(), nullable=False),
-        sa.Column("text_seq", sa.Integer(), nullable=False),
-        sa.Column("created_at", sa.DateTime(timezone=True), nullable=False),
-        sa.Column("edited_at", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("is_deleted", sa.Boolean(), nullable=False),
-        sa.Column("hiding_seq", sa.Integer(), nullable=True),
-        sa.ForeignKeyConstraint(
-            ["action_item_id"], ["action_item.id"], name=op.f("fk_progress_note_action_item_id_action_item")
-        ),
-        sa.ForeignKeyConstraint(
-            ["group_id", "author_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_progress_note_group_id_author_number_participant"),
-        ),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_progress_note")),
-        sa.UniqueConstraint("action_item_id", "number", name=op.f("uq_progress_note_action_item_id_number")),
-        sqlite_autoincrement=True,
     )
     op.create_table(
         "secret_voter",
