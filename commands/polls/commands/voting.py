@@ -84,7 +84,7 @@ MAX_CANDIDATE_STATEMENT_LENGTH = 600
 
 
 class NominateCandidate(Command):
-    """Without `who`, the caller stands for election, or accepts a nomination or a vacant seat."""
+    """Without `who`, the caller stands for election, or accepts a nomination."""
 
     path = "election nominate"
     title = Text("Nominate yourself")

@@ -59,7 +59,7 @@ async def test_spoilt_poll_is_cancelled_and_repeated_without_the_removed_members
     await ana.send('/member remove @hal, @ivo "Two accounts of one person." confirmed:yes')
     await ana.send('/poll cancel P-1 "One person voted twice." confirmed:yes')
     form = await ana.open_form("/poll open like:P-1")
-    repeated = await ana.submit_form(form)
+    repeated = await ana.submit_form(form, **{field.name: field.value for field in form.fields})
     assert read_turnout(repeated.get_post()) == (0, 4)
     assert (await hal.send("/vote P-2 no", expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from bot.contracts.interactions import Form
 from tests.support.database.database_dump import dump_database
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
@@ -32,7 +33,9 @@ async def test_tie_decides_nothing_and_the_poll_is_repeated(world: World, comman
 
     await ana.send("/poll P-1")
     await ana.click("Repeat poll", expect="prompt")
-    await ana.send("/poll open like:P-1")
+    form = world.last_response
+    assert isinstance(form, Form)
+    await ana.submit_form(form, **{field.name: field.value for field in form.fields})
     first, second = await list_audit_facts(world, "poll.opened")
     assert (second["options"], second["rules"]) == (first["options"], first["rules"])
 

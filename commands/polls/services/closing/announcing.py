@@ -80,14 +80,9 @@ def announce_changed_outcome(ctx: Context, poll: Poll) -> None:
     """
     subject = ctx.generate_key()
     poll.posting.result_message_subject = subject
-    notify_of_changed_outcome(ctx, poll)
-    groups.broadcast_message(ctx.tx, poll.group_id, RESULT_MESSAGE_KIND, subject, ctx.now)
-
-
-def notify_of_changed_outcome(ctx: Context, poll: Poll) -> None:
-    """Send a poll's result again to the proposer, the roll and the members without a chat."""
     delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)
     _notify_proposer_and_roll(ctx.tx, poll, ctx.now)
+    groups.broadcast_message(ctx.tx, poll.group_id, RESULT_MESSAGE_KIND, subject, ctx.now)
 
 
 def publish_chosen_time(ctx: Context, poll: Poll) -> None:
