@@ -11,8 +11,8 @@ from collections.abc import Iterable
 from fractions import Fraction
 
 from commands.polls.tally.elections import PreferenceProfile, RankingTiers
-from commands.polls.tally.outcomes import RoundAction, Tally, TieSubject, VoteCount
-from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
+from commands.polls.tally.outcomes import RoundAction, Tally, VoteCount
+from commands.polls.tally.ties import TieBreaker, TieSubject, count_with_tie_breaks
 from commands.polls.tally.transfers import TransferCountState, list_next_preferences
 
 

@@ -1,4 +1,4 @@
-"""The output of a count: its rounds, its winners, and every tie with the way it was broken."""
+"""The output of a count: its rounds, its winners, and the options that remain tied."""
 
 from __future__ import annotations
 
@@ -99,38 +99,6 @@ class StrongestPaths:
 TallyRound = TransferRound | PairwiseMatrix | StrongestPaths
 
 
-class TieSubject(StrEnum):
-    """The step of a count at which a tie arose."""
-
-    SEAT = "seat"
-    EXCLUSION = "exclusion"
-    SURPLUS = "surplus"
-
-
-class TieBreakMethod(StrEnum):
-    """The way in which a tie was broken, if it was."""
-
-    EARLIER_ROUNDS = "earlier rounds"
-    IMMATERIAL = "makes no difference"
-    """The same options are elected whichever way the tie is broken."""
-    UNBROKEN = "unbroken"
-
-
-@frozen
-class Tie:
-    """A tie between options, and how it was broken.
-
-    `round_number` is 0 if the method has no rounds. `selected_option` is the one that was elected, excluded
-    or transferred first, or None if the tie is unbroken.
-    """
-
-    round_number: int
-    subject: TieSubject
-    tied_options: tuple[int, ...]
-    selected_option: int | None
-    break_method: TieBreakMethod
-
-
 @frozen
 class Tally:
     """The result of a count."""
@@ -140,6 +108,5 @@ class Tally:
     rounds: tuple[TallyRound, ...]
     tied_options: tuple[int, ...] = ()
     """The options that tie for the remaining seats."""
-    ties: tuple[Tie, ...] = ()
     ranking: tuple[tuple[int, ...], ...] = ()
     """All options in tiers, best first, if the rule ranks them."""

@@ -5,22 +5,15 @@ Unranked options rank equal last (Debian Constitution, section A.5.1). This has 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 
 from commands.polls.tally.elections import PreferenceProfile
 from commands.polls.tally.outcomes import (
     PairwiseMatrix,
-    PairwiseResult,
     StrongestPaths,
     Tally,
     TallyRound,
-    Tie,
-    TieBreakMethod,
-    TieSubject,
 )
-
-DefeatGraph = dict[int, set[int]]
-"""For each option, the options that it defeats directly or transitively."""
 
 
 def make_pairwise_matrix(profile: PreferenceProfile) -> PairwiseMatrix:
@@ -63,17 +56,6 @@ def count_schulze(profile: PreferenceProfile) -> Tally:
     return _make_tally(beaten, (matrix, StrongestPaths(paths)))
 
 
-def add_defeats_transitively(beaten: DefeatGraph, defeats: Iterable[PairwiseResult]) -> DefeatGraph:
-    """Return a transitively closed copy of the defeat graph with the given defeats added."""
-    beaten = {option: set(others) for option, others in beaten.items()}
-    for pair in defeats:
-        gained = {pair.loser_index, *beaten[pair.loser_index]}
-        for option, others in beaten.items():
-            if option == pair.winner_index or pair.winner_index in others:
-                others.update(gained)
-    return beaten
-
-
 def _make_tally(beaten: Mapping[int, set[int]], rounds: tuple[TallyRound, ...]) -> Tally:
     """Rank the options by repeatedly removing the undefeated ones, and elect the first."""
     remaining = list(beaten)
@@ -83,7 +65,5 @@ def _make_tally(beaten: Mapping[int, set[int]], rounds: tuple[TallyRound, ...]) 
         ranking.append(top)
         remaining = [option for option in remaining if option not in top]
     leaders = ranking[0]
-    if len(leaders) == 1:
-        return Tally(leaders, rounds, ranking=tuple(ranking))
-    tie = Tie(0, TieSubject.SEAT, leaders, None, TieBreakMethod.UNBROKEN)
-    return Tally(leaders, rounds, tied_options=leaders, ties=(tie,), ranking=tuple(ranking))
+    tied = leaders if len(leaders) > 1 else ()
+    return Tally(leaders, rounds, tied, tuple(ranking))

@@ -19,8 +19,8 @@ from fractions import Fraction
 from typing import Final
 
 from commands.polls.tally.elections import PreferenceProfile, RankingTiers, make_no_ballots_error
-from commands.polls.tally.outcomes import RoundAction, Tally, TieSubject, VoteCount
-from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
+from commands.polls.tally.outcomes import RoundAction, Tally, VoteCount
+from commands.polls.tally.ties import TieBreaker, TieSubject, count_with_tie_breaks
 from commands.polls.tally.transfers import TransferCountState, list_next_preferences, make_uncontested_tally
 
 DECIMAL_PLACES: Final = 5

@@ -9,12 +9,11 @@ from commands.polls.tally.elections import PreferenceProfile, RankingTiers
 from commands.polls.tally.outcomes import (
     RoundAction,
     Tally,
-    TieSubject,
     TransferRound,
     VoteCount,
     VotesByOption,
 )
-from commands.polls.tally.ties import TieBreaker
+from commands.polls.tally.ties import TieBreaker, TieSubject
 
 
 @dataclass(slots=True)

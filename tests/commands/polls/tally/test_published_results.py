@@ -18,11 +18,9 @@ from commands.polls.tally.elections import (
 from commands.polls.tally.methods import count_ballots
 from commands.polls.tally.outcomes import (
     PairwiseMatrix,
-    TieBreakMethod,
-    TieSubject,
     TransferRound,
 )
-from commands.polls.tally.ties import TieBreaker
+from commands.polls.tally.ties import TieBreaker, TieSubject
 from tests.support.samples.poll_cases import load_examples
 from tests.support.samples.published_elections import load_debian_election
 from tests.support.samples.tally_cases import (
@@ -141,49 +139,38 @@ def test_options_without_votes_are_excluded_together_if_the_others_just_fill_the
     assert list_option_names(ballot_set, last_round.excluded_options) == ["C", "D"]
 
 
+def list_exclusions(ballot_set: BallotSet) -> list[list[str]]:
+    """List the options that each round of an instant run-off excludes, from the second round."""
+    rounds = count_ballots(ballot_set, TallyMethod.IRV).rounds[1:]
+    return [
+        list_option_names(ballot_set, stage.excluded_options) for stage in rounds if isinstance(stage, TransferRound)
+    ]
+
+
 def test_options_that_cannot_overtake_are_excluded_together() -> None:
     """C and D together have fewer votes than B. If they had as many, one of them could overtake B."""
     ballot_set = make_election([(6, "A"), (5, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
-    tally = count_ballots(ballot_set, TallyMethod.IRV)
-    assert [
-        list_option_names(ballot_set, stage.excluded_options)
-        for stage in tally.rounds
-        if isinstance(stage, TransferRound)
-    ] == [
-        [],
-        ["C", "D"],
-    ]
-    assert tally.ties == ()
+    assert list_exclusions(ballot_set) == [["C", "D"]]
     close = make_election([(6, "A"), (4, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
-    assert count_ballots(close, TallyMethod.IRV).ties[0].subject is TieSubject.EXCLUSION
+    assert all(len(options) < 2 for options in list_exclusions(close))
 
 
 def test_earlier_round_breaks_tie() -> None:
     """B and C tie after D is excluded, and C had fewer votes in the round before."""
     ballot_set = make_election([(6, "A"), (4, "B"), (3, "C"), (1, "D > C")], "ABCD")
-    tally = count_ballots(ballot_set, TallyMethod.IRV)
-    assert [(tie.round_number, tie.subject, tie.break_method) for tie in tally.ties] == [
-        (3, TieSubject.EXCLUSION, TieBreakMethod.EARLIER_ROUNDS)
-    ]
-    assert tally.ties[0].selected_option == ballot_set.option_names.index("C")
+    assert list_exclusions(ballot_set) == [["D"], ["C"]]
 
 
 @pytest.mark.parametrize(
-    ("subject", "tied", "rounds", "selected", "method"),
+    ("subject", "tied", "rounds", "selected"),
     [
-        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (5, 5, 9)], 1, TieBreakMethod.EARLIER_ROUNDS),
-        (TieSubject.SURPLUS, (0, 1), [(3, 2, 9), (5, 5, 9)], 0, TieBreakMethod.EARLIER_ROUNDS),
+        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (5, 5, 9)], 1),
+        (TieSubject.SURPLUS, (0, 1), [(3, 2, 9), (5, 5, 9)], 0),
         # The most recent round that differs decides, not the first.
-        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (3, 4, 9), (5, 5, 9)], 0, TieBreakMethod.EARLIER_ROUNDS),
+        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (3, 4, 9), (5, 5, 9)], 0),
         # A round that separates one of three options narrows the tie.
-        (
-            TieSubject.EXCLUSION,
-            (0, 1, 2),
-            [(2, 1, 0), (3, 3, 4), (5, 5, 5)],
-            1,
-            TieBreakMethod.EARLIER_ROUNDS,
-        ),
-        (TieSubject.SURPLUS, (0, 1, 2), [(2, 1, 0), (4, 4, 3), (5, 5, 5)], 0, TieBreakMethod.EARLIER_ROUNDS),
+        (TieSubject.EXCLUSION, (0, 1, 2), [(2, 1, 0), (3, 3, 4), (5, 5, 5)], 1),
+        (TieSubject.SURPLUS, (0, 1, 2), [(2, 1, 0), (4, 4, 3), (5, 5, 5)], 0),
     ],
 )
 def test_ties_are_broken_by_earlier_rounds(
@@ -191,12 +178,11 @@ def test_ties_are_broken_by_earlier_rounds(
     tied: tuple[int, ...],
     rounds: list[tuple[int, ...]],
     selected: int,
-    method: TieBreakMethod,
 ) -> None:
     tie_breaker = TieBreaker()
     history = [{option: Fraction(votes) for option, votes in enumerate(item)} for item in rounds]
     assert tie_breaker.break_tie(4, tied, subject, history) == selected
-    assert [(tie.round_number, tie.tied_options, tie.break_method) for tie in tie_breaker.ties] == [(4, tied, method)]
+    assert not tie_breaker.unbroken_ties
 
 
 def test_decisive_tie_is_reported_as_unbroken() -> None:
@@ -204,16 +190,13 @@ def test_decisive_tie_is_reported_as_unbroken() -> None:
     for rule in METHODS:
         tally = count_ballots(ballot_set, rule)
         assert list_option_names(ballot_set, tally.tied_options) == ["A", "B"], rule
-        assert tally.ties[-1].break_method is TieBreakMethod.UNBROKEN
-        assert tally.ties[-1].selected_option is None
 
 
-def test_immaterial_tie_is_reported_and_count_continues() -> None:
+def test_count_continues_after_a_tie_that_makes_no_difference() -> None:
     ballot_set = make_election([(5, "A"), (4, "B"), (2, "C > A"), (2, "D > A")], "ABCD", seats=1)
     tally = count_ballots(ballot_set, TallyMethod.SCOTTISH_STV)
     assert list_option_names(ballot_set, tally.elected_and_tied_options) == ["A"]
     assert tally.tied_options == ()
-    assert [tie.break_method for tie in tally.ties] == [TieBreakMethod.IMMATERIAL]
 
 
 def test_certain_winners_are_reported_beside_tie() -> None:
