@@ -74,11 +74,11 @@ async def test_common_tasks_take_at_most_three_clicks(site: Site, email_group: E
     await add_group_activity(email_group)
     async with open_phone(email_group.members["luz"], dark=True) as luz:
         await luz.start_at(home)
-        text = await luz.click("Read and vote")
+        text = await luz.click("Read and respond")
         assert luz.page.url == f"{home}/P-5"
-        assert text.index(REPORT) < text.index("Old readings stay online") < text.index("Abstain")
-        assert "Vote cast" in await luz.click("Yes")
-        assert luz.clicks == 2, "a member reads a report, and votes"
+        assert text.index(REPORT) < text.index("Old readings stay online") < text.index("Stand aside")
+        assert "Your vote: Agree" in await luz.click("Agree")
+        assert luz.clicks == 2, "a member reads a report, and agrees"
 
     async with open_phone(email_group.hana) as hana:
         for kind, values, button, expected in (

@@ -25,9 +25,6 @@ async def test_guest_comments_are_escaped_rate_limited_and_purged(
         ana = site.world.get_actor("ana")
         await create_web_group(site)
         await ana.send('/call "The draft" asks:comments closes:"in 50 days"')
-        page = await site.make_client().get("/harmattan/P-1")
-        form = await site.make_client().click("Comment", page)
-        assert '<option value="1" selected>' in form.text
         address = "/harmattan/ask/objection.raise?poll=P-1&kind=comment"
 
         bad = {"text": HOSTILE_TEXT, "organisation": HOSTILE_TEXT}

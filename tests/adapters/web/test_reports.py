@@ -65,15 +65,15 @@ async def test_disposition_of_comments_is_published(site: Site) -> None:
         == (await visitor.click("Disposition of comments", await visitor.get("/tea/P-1"))).visible_text
     )
     assert re.search(
-        "1 Scope cleo .* Too wide Text will not change Response · ana It has to be. "
-        "2 Fees ben .* <b>Too high</b> Text will change Response · ana We halved them. "
-        "cleo .* Why any. No response yet.",
+        "ben .* <b>Too high</b> Text will change Response · ana We halved them. "
+        "cleo .* Too wide Text will not change Response · ana It has to be. "
+        "ana .* Why any. No response yet.",
         table.visible_text,
     ), table.visible_text
     assert "pills" not in table.text
     assert "1 comment was hidden" in table.visible_text
     rows = (await visitor.get("/tea/P-1/disposition.csv")).text.splitlines()
-    assert rows[2].endswith(",<b>Too high</b>,answered,We halved them.,yes,")
+    assert rows[1].endswith(",<b>Too high</b>,answered,We halved them.,yes,")
     assert "Hidden by ana: Spam" in (await visitor.get("/tea/O-4")).visible_text
     for path in ("O-4", "O-4.json", "O-4.html", "P-1/comments.csv", "P-1/disposition.json"):
         page = await visitor.get(f"/tea/{path}")
