@@ -118,7 +118,6 @@ class MemberAudit(AuditKind):
 
     ERASED = "member.erased"
     ANONYMIZED = "member.anonymized"
-    INTEREST_DECLARED = "member.interest_declared"
     JOINED = "member.joined"
     ADDED = "member.added"
     INVITATION_ACCEPTED = "member.invitation_accepted"
@@ -169,14 +168,6 @@ class OfficeAudit(AuditKind):
     REMOVED = "office.removed"
     RESIGNED = "office.resigned"
     CHANGED_BY_VOTE = "office.changed_by_vote"
-
-
-class PolicyAudit(AuditKind):
-    """Entries about participation policies and disclosures."""
-
-    CHANGED = "policy.changed"
-    QUESTION_ANSWERED = "policy.question_answered"
-    STATEMENT_CONFIRMED = "policy.statement_confirmed"
 
 
 class PollAudit(AuditKind):

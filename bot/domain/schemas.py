@@ -261,7 +261,6 @@ class GroupRef(Schema):
     status: GroupStatus
     is_public: bool
     timezone: str
-    participation_policy: str
 
 
 class WebhookGroup(Schema):

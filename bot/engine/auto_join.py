@@ -12,7 +12,6 @@ from bot.framework.joining import (
     JOIN_COMMAND_PATH,
     defer_draft_until_approved,
     render_join_control,
-    render_participation_policy,
 )
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.framework.signature import (
@@ -56,7 +55,7 @@ def offer_to_join(ctx: CommandContext[T], prepared: PreparedCommand[T], error: M
     if isinstance(join_control, ButtonRow):
         text = Text("{reason} Join {group} to continue.", reason=reason, group=ctx.group.name)
     return Reply(
-        (Paragraph(text), join_control, *render_participation_policy(ctx.group)),
+        (Paragraph(text), join_control),
         error.code,
         locale=ctx.locale,
     )

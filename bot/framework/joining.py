@@ -12,16 +12,14 @@ from datetime import UTC, datetime
 from typing import Final
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.blocks import Button, ButtonRow, Footnote, Select, SelectOption
+from bot.blocks import Button, ButtonRow, Select, SelectOption
 from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource
-from bot.domain.members import GroupProfile
 from bot.framework import drafts
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.signature import GROUP_PARAM, JOIN_SECRET_ARGUMENT, NEXT_DRAFT_ARGUMENT, get_signature
 from bot.i18n import LazyText, Text
 from bot.ports.store import Draft, T
-from bot.rendering.phrases import format_participation_policy
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 
 JOIN_COMMAND_PATH: Final = "member join"
@@ -49,15 +47,6 @@ def render_join_control(tx: T, group_id: int, label: LazyText, **values: str) ->
         for stakeholder_id, name in stakeholders
     )
     return Select(label, JOIN_COMMAND_PATH, arguments, "stakeholder", options)
-
-
-def render_participation_policy(group: GroupProfile) -> tuple[Footnote, ...]:
-    """Render the group's participation policy as a footnote, or nothing if it has none.
-
-    It is shown wherever people join or take part. There is no checkbox: as at the IETF, taking part implies
-    acceptance.
-    """
-    return (Footnote(format_participation_policy(group.participation_policy)),) if group.participation_policy else ()
 
 
 def resume_after_join(ctx: CommandContext[T]) -> Reply | None:

@@ -1,1 +1,1 @@
-"""Charters and participation policies."""
+"""Charters."""

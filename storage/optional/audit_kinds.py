@@ -3,6 +3,12 @@
 from bot.domain.audit_chain import AuditKind
 
 
+class DisclosureAudit(AuditKind):
+    """Entries about statements of interest."""
+
+    CHANGED = "member.interest_declared"
+
+
 class GlossaryAudit(AuditKind):
     """Entries about the glossary."""
 

@@ -6,7 +6,6 @@ import sqlalchemy as sa
 from sqlmodel import col
 
 from storage.db.session import Session
-from storage.disclosures import Disclosure
 from storage.members.memberships import make_participant_name_expression
 from storage.objections.objections import Objection, ObjectionKind
 from storage.polls.exclusions import DEPARTED_VOTER_COUNT_QUERY, RECUSAL_COUNT_QUERY
@@ -25,7 +24,6 @@ class PollAnnotations(NamedTuple):
     has_changes: bool
     has_comments: bool
     """Whether it has comments, including hidden and withdrawn ones."""
-    has_disclosures: bool
     is_recurring: bool
 
 
@@ -36,7 +34,6 @@ _ANNOTATIONS = sa.select(
     DEPARTED_VOTER_COUNT_QUERY.correlate(None).scalar_subquery(),
     sa.exists().where(col(PollChange.poll_id) == _POLL_ID),
     sa.exists().where(col(Objection.poll_id) == _POLL_ID, col(Objection.kind) != ObjectionKind.OBJECTION),
-    sa.exists().where(col(Disclosure.poll_id) == _POLL_ID),
     sa.exists().where(col(PollRecurrence.poll_id) == _POLL_ID),
 ).where(col(Poll.id) == _POLL_ID)
 

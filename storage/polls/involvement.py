@@ -9,10 +9,8 @@ from typing import Any
 import sqlalchemy as sa
 from sqlmodel import col, func, select
 
-from bot.domain.disclosures import DisclosureQuestion
 from bot.ids import ParticipantNumber
 from storage.db.session import Session
-from storage.disclosures import Disclosure
 from storage.objections.objections import Objection, ObjectionKind, ObjectionSupporter
 from storage.polls.states import ExclusionReason
 from storage.polls.voter_rolls import RollEntry
@@ -21,10 +19,9 @@ from storage.polls.voter_rolls import RollEntry
 class Involvement(IntEnum):
     """How a participant is involved. If several apply, the first counts."""
 
-    DECLARED_INTEREST = 1
-    RECUSED = 2
-    OBJECTED = 3
-    SUPPORTED_OBJECTION = 4
+    RECUSED = 1
+    OBJECTED = 2
+    SUPPORTED_OBJECTION = 3
 
 
 def get_involvement_by_poll(
@@ -40,9 +37,6 @@ def _select_involved(poll_id: int) -> sa.Select[*tuple[Any, ...]]:
         return select(number.label("number"), sa.literal(kind.value).label("kind"))
 
     involved = sa.union_all(
-        select_as(Involvement.DECLARED_INTEREST, col(Disclosure.author_number)).where(
-            col(Disclosure.poll_id) == poll_id, col(Disclosure.question) == DisclosureQuestion.INTEREST
-        ),
         select_as(Involvement.RECUSED, col(RollEntry.number)).where(
             col(RollEntry.poll_id) == poll_id, col(RollEntry.exclusion) == ExclusionReason.RECUSED
         ),

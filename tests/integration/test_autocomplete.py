@@ -62,7 +62,6 @@ async def test_only_applicable_polls_are_suggested(world: World) -> None:
     assert await get_suggestions(ana, "poll close") == "", "not before all have voted"
     assert await get_suggestions(ana, "decision determine", "poll") == "", "the result says all"
     assert await get_suggestions(ana, "action add", "poll") == "P-3 P-1"
-    assert await get_suggestions(ana, "disclose", "poll") == "P-3 P-1 P-4"
     assert await get_suggestions(ana, "poll show") == "P-3 P-2 P-1 P-4", "everything can be looked at"
 
     for actor in (ana, ben, cleo):

@@ -22,7 +22,7 @@ pytestmark = pytest.mark.small
 MODULE_WORDS = re.compile(
     r"(?<!Record what a )meeting"  # Recording a decision needs no module.
     r"|/meet\b|agenda|election|nominat|liaison|subgroup|glossary|library|webhook|sign-on"
-    r"|public comment|participation policy|minority view|supersede|appeal",
+    r"|public comment|statement of interest|minority view|supersede|appeal",
     re.IGNORECASE,
 )
 SCHEDULE_LINE = '/meeting schedule "in 9 days" about:"Budget"'
@@ -132,16 +132,10 @@ LIFECYCLES = {
         listed_command="/liaison list",
     ),
     "disclosures": Lifecycle(
-        start=('ana: /policy set terms:"Be open." member:"Whom do you represent?"',),
-        obligation="The participation policy has questions",
-        finish=(
-            'ben: /disclose interest "Acme"',
-            "ana: /policy set member:none",
-            "ana: /group modules off:disclosures",
-            "ben: /policy show",
-        ),
-        record="Be open.",
-        listed_command="/policy show",
+        start=('ana: /disclose "Acme"',),
+        finish=('ana: /disclose "Acme and Zenith"', "ben: /member show @ana"),
+        record="Acme and Zenith",
+        listed_command="/disclose",
     ),
     "comments": Lifecycle(
         start=('ana: /call "The draft" asks:comments closes:"in 7 days"',),
@@ -197,7 +191,6 @@ def test_only_commands_that_start_work_are_refused() -> None:
         "liaison offer",
         "liaison send",
         "meeting schedule",
-        "policy set",
         "subgroup apply",
         "webhook add",
     ]
@@ -207,7 +200,7 @@ async def test_remedies_and_the_report_on_powers_need_no_module(ana: Actor, worl
     ben, cleo = world.get_actors("ben", "cleo")
     await ana.send('/poll open "Adopt the draft?" method:consent')
     await cleo.send('/object P-1 "It is too long."')
-    assert (await ben.open_form("/poll recuse P-1")).path == "disclose"
+    await ben.send("/poll recuse P-1 confirmed:yes")
     await ben.send("/member recall @ana by:@cleo")
     assert "/report show" in (await ben.send("/help all")).text
     assert not await read_modules(world)
@@ -246,7 +239,7 @@ async def test_switch_on_continues_with_what_was_typed(ana: Actor, world: World)
 
 
 @pytest.mark.parametrize(
-    "line", ["/meeting schedule", "/policy set", "/call asks:comments", "/glossary add PDP a process"]
+    "line", ["/meeting schedule", "/disclose", "/call asks:comments", "/glossary add PDP a process"]
 )
 async def test_form_opens_only_after_switching_on(ana: Actor, world: World, line: str) -> None:
     await ana.send(line, expect="refusal")

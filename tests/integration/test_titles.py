@@ -95,10 +95,9 @@ async def test_title_is_compared_beyond_the_reach_of_autocomplete(world: World) 
     assert "M-28 " in offer.text
 
 
-async def test_disclosures_and_decisions_accept_titles(world: World) -> None:
+async def test_decisions_accept_titles(world: World) -> None:
     ana, *others = await create_group(world)
     await ana.send('/poll "Adopt it?"')
-    await ana.send('/disclose interest "I advise them." poll:"Adopt it?" recuse:no')
     for member in others:
         await member.send("/vote yes")
     await world.advance(days=8)

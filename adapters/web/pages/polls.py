@@ -9,7 +9,6 @@ _SECTIONS = {
     "availability": "polls/{poll}/availability",
     "count": "polls/{poll}/count",
     "election": "polls/{poll}/election",
-    "disclosures": "polls/{poll}/disclosures",
     "follow_ups": "actions",
 }
 

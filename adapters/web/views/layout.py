@@ -32,7 +32,6 @@ from bot.i18n.catalog import (
 from bot.rendering.phrases import (
     format_inbox_title,
     format_open_item_counts,
-    format_participation_policy,
     format_timezone_label,
 )
 
@@ -51,7 +50,6 @@ _GLOBALS: Final[dict[str, Any]] = {
     "stylesheet": Html(STYLESHEET.decode()),
     "script_url": f"/static/app.js?v={sha256(SCRIPT).hexdigest()[:12]}",
     "stylesheet_url": STYLESHEET_URL,
-    "format_participation_policy": format_participation_policy,
     "get_native_language_name": get_native_language_name,
     "format_inbox_title": format_inbox_title,
     "format_open_item_counts": format_open_item_counts,

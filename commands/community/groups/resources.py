@@ -39,7 +39,6 @@ def get_group(ctx: Context, command: commands.ShowGroup) -> schemas.Group:
         status=group.status,
         is_public=group.was_public_at(ctx.now),
         timezone=group.timezone,
-        participation_policy=group.participation_policy,
         description=groups.get_group_row(ctx.tx, group.id).description or None,
         language=group.language,
         modules=sorted(group.modules.intersection(ctx.registry.modules)),

@@ -7,15 +7,12 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime, timedelta
 from hashlib import sha256
 
-from bot.blocks import Button
 from bot.dates.timezones import is_end_of_day
 from bot.domain.members import Role, get_effective_role
 from bot.framework.params import Cleared, PersonRef, get_edited_value
 from bot.frozen import frozen
-from bot.i18n import LazyText
 from bot.parse.member_lists import ListedPerson
 from commands.common.offices.terms_of_office import Office
-from storage.disclosures import Disclosure
 from storage.groups.tables import StakeholderGroup
 from storage.members.memberships import Member
 
@@ -57,21 +54,6 @@ class ImportEntry:
     def is_name_only(self) -> bool:
         """Whether the entry has neither an email address nor a chat account."""
         return not self.email_address and self.person.account is None
-
-
-@frozen
-class ProfileDisclosures:
-    """The disclosures on a member's profile that one viewer may read."""
-
-    statement: str = ""
-    asks_statement: bool = False
-    """Whether a missing statement is shown as "Not stated"."""
-    capacity: LazyText | None = None
-    """None if the group does not ask."""
-    contacts: tuple[Disclosure, ...] = ()
-    """Newest first."""
-    buttons: tuple[Button, ...] = ()
-    """On the viewer's own profile, the questions besides the statement of interest."""
 
 
 def is_already_added(member: Member, planned: PlannedMembership) -> bool:

@@ -10,7 +10,6 @@ from bot.contracts.interactions import Form, FormField, PlatformUserGroup
 from bot.framework.params import PersonRef
 from bot.i18n import Text
 from bot.parse.member_lists import PastedMemberList
-from bot.rendering.phrases import format_participation_policy
 from commands.common.context import Context
 from commands.common.delivery import invitees
 from commands.community.members import permissions, selectors
@@ -27,12 +26,6 @@ def customize_join_form(ctx: Context, known: Mapping[str, Any], form: Form) -> F
         return _make_profile_form(ctx, form) if ctx.account.is_email_account else form
     fields = tuple(replace(field, required=True) if field.choices else field for field in form.fields)
     question = Text("Join {group}", group=ctx.group.name)
-    if ctx.group.participation_policy:
-        question = Text(
-            "{join}. {terms}",
-            join=question,
-            terms=format_participation_policy(ctx.group.participation_policy),
-        )
     return replace(form, subtitle=question, submit_label=Text("Join"), fields=fields)
 
 

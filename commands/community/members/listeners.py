@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from bot.framework.events import FirstCommandUsed, PollEndReason
 from bot.i18n import LazyText
-from bot.rendering.phrases import format_participation_policy
 from commands.common.context import Context
 from commands.community.members import selectors
 from commands.community.members.commands import DeclineInvitation
@@ -19,8 +18,7 @@ from storage.polls import office_votes
 def greet_added_member(ctx: Context, event: FirstCommandUsed) -> LazyText | None:
     """Greet a member whom somebody else added when they use their first command, and accept their invitation.
 
-    The result is None for a non-member, and if the command declines the invitation. Whoever has been sent the
-    welcome reads only the participation policy, if there is one.
+    The result is None for a non-member, if the command declines the invitation, and if they have been sent the welcome.
     """
     tx = ctx.tx
     group = ctx.group
@@ -33,7 +31,7 @@ def greet_added_member(ctx: Context, event: FirstCommandUsed) -> LazyText | None
     if any(
         item.entity_key == key and item.is_delivered for item in notifications.list_notified_items(tx, ctx.person_id)
     ):
-        return format_participation_policy(group.participation_policy) if group.participation_policy else None
+        return None
     inviter = memberships.find_inviter(tx, group.id, member)
     return joining_views.format_greeting(
         group, inviter, selectors.format_newcomer_guide_hint(tx, group.id, member.participant_number)

@@ -93,12 +93,11 @@ class Member(PersonRef, Exportable):
         )
 
 
-class MemberContact(Schema):
-    """A member's record of who approached them, when, and about what."""
+class MemberField(Schema):
+    """A labelled text that a module adds to a profile, such as a statement of interest."""
 
-    poll_id: str | None
+    label: str
     text: str
-    recorded_at: AwareDatetime | None
 
 
 class MemberProfile(Member):
@@ -106,14 +105,7 @@ class MemberProfile(Member):
 
     term_number: int | None
     """Which consecutive term of office this is."""
-    statement_of_interest: str | None
-    """Null for observers, except on their own profile. The other disclosures are hidden likewise."""
-    is_statement_missing: bool
-    """Whether the group asks for a statement of interest, and they have made none."""
-    capacity_label: str | None
-    """The capacity in which they usually vote. Null if the group does not ask."""
-    contacts: list[MemberContact]
-    """Their lobbying contacts, newest first."""
+    fields: list[MemberField]
     email_address: str | None
     """Only for coordinators, and only while an invitation is pending or the member is unreachable."""
     actions: list[Action]

@@ -7,10 +7,11 @@ from datetime import datetime
 
 from bot.contracts.interactions import PlatformUserGroup, Suggestion, SystemActor, UserGroupLookupFailure
 from bot.domain.delivery_log import DeliveryReason
-from bot.domain.disclosures import DisclosureQuestion
 from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, Role
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error, not_found_error
+from bot.framework import hooks
 from bot.framework.feature import SuggestionFilter
+from bot.framework.hooks import ProfileField
 from bot.framework.params import PersonRef
 from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
 from bot.i18n import Code, LazyText, StakeholderName, Text, join_and, verbatim_text
@@ -18,23 +19,18 @@ from bot.i18n.catalog import fold_case_and_accents, list_languages, translate_te
 from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
 from bot.ids import MembershipId, PersonId
 from bot.ports.web import WebServices
-from bot.rendering.disclosure_labels import format_answer
 from bot.rendering.phrases import join_sentences
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 from bot.rendering.user_groups import explain_lookup_failure
 from commands.common.context import Context
 from commands.community.members import domain
 from commands.community.members.commands import STAKEHOLDER_ENTITY, LinkAccount, RemoveMembers
-from commands.community.members.domain import ProfileDisclosures
 from commands.community.members.views import linked_accounts as linked_account_views
 from commands.community.members.views import reach as reach_views
 from commands.community.members.views.reach import ReachRow
-from commands.governance.disclosures.commands import make_disclose_button
-from storage import disclosures
 from storage.account import erased_accounts, linking
 from storage.account.linking import LinkedAccount
 from storage.account.reach import get_member_reach
-from storage.charters import policies
 from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.groups.tables import StakeholderGroup
@@ -181,33 +177,10 @@ def list_reach_rows(
     return rows
 
 
-def load_profile_disclosures(ctx: Context, member: Member) -> ProfileDisclosures:
-    """Load a member's disclosures for the caller. Observers and outsiders can read only their own."""
-    caller = ctx.membership_or_none
-    is_own = caller is not None and caller.id == member.id
-    is_observer = caller is None or caller.effective_role is Role.OBSERVER
-    if is_observer and not is_own:
-        return ProfileDisclosures()
-    policy = policies.get_policy(ctx.tx, member.group_id)
-    rows = disclosures.list_for_participant(ctx.tx, member.group_id, member.participant_number)
-    general = {row.question: row for row in rows if row.poll_id is None}
-    statement = general.get(DisclosureQuestion.INTEREST)
-    capacity = general.get(DisclosureQuestion.CAPACITY)
-    questions = [DisclosureQuestion.CAPACITY]
-    if not is_observer:
-        questions.append(DisclosureQuestion.CONTACT)
-    capacity_choice = capacity.choice if capacity else ""
-    return ProfileDisclosures(
-        statement=statement.text if statement else "",
-        asks_statement=policy.asks(DisclosureQuestion.INTEREST),
-        capacity=format_answer(capacity_choice) if policy.asks(DisclosureQuestion.CAPACITY) else None,
-        contacts=tuple(row for row in rows if row.question is DisclosureQuestion.CONTACT and row.is_answered),
-        buttons=tuple(
-            make_disclose_button(question, member.group_id)
-            for question in questions
-            if is_own and policy.asks(question)
-        ),
-    )
+def list_profile_fields(ctx: Context, member: Member) -> list[ProfileField]:
+    """List what other features add to a member's profile for the caller."""
+    sources = ctx.registry.get_hooks(hooks.profile_fields_hook)
+    return [field for list_fields in sources for field in list_fields(ctx, member.participant_number)]
 
 
 def get_stakeholder(ctx: Context, text: str, *, is_key: bool) -> StakeholderGroup:

@@ -13,7 +13,7 @@ from bot.contracts.interactions import MessageContent
 from bot.domain.members import GroupProfile, GroupStatus, JoinPolicy
 from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
-from bot.framework.joining import render_join_control, render_participation_policy
+from bot.framework.joining import render_join_control
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Link, Text, join_and, to_text
@@ -152,7 +152,6 @@ def _render_welcome(tx: UnitOfWork, group: GroupProfile) -> Iterator[Block]:
     else:
         yield Paragraph(Text("{group} uses this channel to make decisions. Join the group to vote.", group=group.name))
         yield render_join_control(tx, group.id, Text("Join as"))
-    yield from render_participation_policy(group)
 
 
 def _make_buttons(group: GroupProfile) -> Iterator[Button]:

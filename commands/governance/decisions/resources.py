@@ -19,7 +19,6 @@ from commands.polls.schemas import OpenPollSummary
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
 from commands.polls.selectors.read_models import summarize_open_polls
 from commands.polls.selectors.records import list_open_records
-from storage import disclosures
 from storage.decisions import appeals, decisions
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import Decision
@@ -126,8 +125,7 @@ def _list_minority_views(ctx: Context, decision: Decision) -> list[schemas.Minor
 def _make_list_items(ctx: Context, rows: Sequence[EndedPoll]) -> list[DecisionListItem]:
     listed = [(row, row.decision) for row in rows if row.decision]
     outcomes = list_outcomes(ctx.tx, rows, public=ctx.is_outsider)
-    jurisdictions = disclosures.count_jurisdictions(ctx.tx, [row.poll.id for row in rows])
-    return [entities.make_list_item(ctx, outcomes[row.poll.id], decision, jurisdictions) for row, decision in listed]
+    return [entities.make_list_item(ctx, outcomes[row.poll.id], decision) for row, decision in listed]
 
 
 _DECISION: Final = "decisions/{decision}"

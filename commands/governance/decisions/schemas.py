@@ -29,13 +29,10 @@ class DecisionListItem(Listable):
     state_label: str
     outcome: Outcome
     decided_at: AwareDatetime
-    jurisdiction_summary: str | None
-    """In how many jurisdictions members report a conflict with the law. Null if none has been assessed."""
 
     def to_feed_entry(self) -> FeedEntry:
         """Summarise it for feeds."""
         status = f"{self.outcome.label}. {self.outcome.full_explanation}"
-        status = f"{status} {self.jurisdiction_summary or ''}".strip()
         return FeedEntry(self.id, self.question, status, self.decided_at)
 
     csv_columns = (
@@ -46,7 +43,6 @@ class DecisionListItem(Listable):
         "explanation",
         "decided_at",
         "poll_id",
-        "jurisdictions",
         "summary",
     )
 
@@ -60,7 +56,6 @@ class DecisionListItem(Listable):
             self.outcome.full_explanation,
             self.decided_at,
             self.poll_id,
-            self.jurisdiction_summary,
             self.outcome.summary,
         )
 

@@ -15,7 +15,6 @@ from bot.framework.calls import unparsed
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.ports.store import TrackedEmail
-from bot.rendering.disclosure_labels import format_ai_notices
 from commands.common.context import Context
 from commands.governance.objections.commands import RaiseObjection
 from commands.integrations.email_replies import forms, notifications, services, views
@@ -30,7 +29,6 @@ from commands.integrations.email_replies.commands import (
 from commands.polls.commands.voting import CastVote
 from commands.polls.permissions import require_votable_method
 from commands.polls.views.disclosure import summarize_ballot_privacy
-from storage import disclosures
 from storage.account import revocations
 from storage.services import sent_emails
 
@@ -103,9 +101,8 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
     if command.hash not in ("", poll.current_text_digest):
         raise CommandError(Text("The question has changed"))
     is_invited = ctx.membership_or_none is not None and ctx.membership.added_by_participant_number is not None
-    notices = format_ai_notices(disclosures.summarize_poll(ctx.tx, poll.id).ai_use)
     text = views.render_poll_text(poll, command.max_words, allow_links=not is_invited)
-    return Reply.from_parts(notices, text, Footnote(summarize_ballot_privacy(poll, ctx.group)))
+    return Reply.from_parts(text, Footnote(summarize_ballot_privacy(poll, ctx.group)))
 
 
 @router.command(customize_form=forms.customize_reply_form)

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from bot.contracts.interactions import Reply
-from bot.domain.disclosures import DisclosureQuestion
-from bot.errors import FormRequired
+from bot.contracts.interactions import Reply, RequestSource
+from bot.errors import invalid_argument_error
 from bot.framework.router import CommandRouter
-from bot.parse.values import uses_entity_keys
+from bot.i18n import Text
 from commands.common.context import Context
-from commands.governance.disclosures.commands import Disclose
 from commands.polls.commands.managing import RecuseFromPoll
 from commands.polls.permissions import can_vote, list_recusal_buttons, require_can_recuse, require_can_withdraw_recusal
 from commands.polls.services.voting import recusal
@@ -26,13 +24,8 @@ def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
         recusal.withdraw_recusal(ctx, require_can_withdraw_recusal(ctx, poll))
         return managing.render_recusal_withdrawn(poll)
     require_can_recuse(ctx, poll)
-    if not command.confirmed:  # Recusal shares its form with declaring an interest.
-        form_values = {
-            "question": DisclosureQuestion.INTEREST.value,
-            "answer": command.reason,
-            "poll": poll.key if uses_entity_keys(ctx.request) else poll.short_id,
-            "recuse": "yes",
-        }
-        raise FormRequired(Disclose.path, form_values)
+    if not command.confirmed and ctx.request.source is not RequestSource.FORM:
+        question = Text("You give up your vote in this poll. Do you want to recuse yourself?")
+        raise invalid_argument_error("confirmed", question, (Text("Recuse myself"), "yes"))
     objection_notice = recusal.recuse_from_poll(ctx, poll, command.reason)
     return managing.render_recusal(objection_notice, *list_recusal_buttons(ctx, poll))

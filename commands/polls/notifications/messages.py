@@ -24,7 +24,6 @@ from commands.polls.views import announcement, card
 from commands.polls.views.announcement import OutcomeAnnouncement
 from commands.polls.views.public_calls import format_consultation_notification, render_consultation_card
 from commands.polls.views.requests import make_vote_item
-from storage import disclosures
 from storage.account import delivery_log
 from storage.engine import outbox
 from storage.members import people
@@ -133,7 +132,6 @@ def _render_announcement(context: MessageContext[UnitOfWork], ended_polls: list[
             poll,
             get_outcome(tx, poll),
             cards.get((POLL_CARD_KIND, poll.key)),
-            disclosures.summarize_poll(tx, poll.id).ai_use if is_list else None,
         )
         for poll in ended_polls
     ]

@@ -11,7 +11,6 @@ from bot.domain.polls.methods import ABSTAIN, NEUTRAL_CHOICES, NO, OBJECT, Votin
 from bot.domain.polls.results import Reach, ResultRow
 from bot.domain.schemas import PersonRef
 from bot.i18n import LazyText, Text, verbatim_text
-from bot.rendering.disclosure_labels import format_capacity
 from bot.rendering.role_labels import format_stakeholder
 from commands.common.context import Context
 from commands.polls import schemas
@@ -188,8 +187,6 @@ def make_vote(ctx: Context, groups: StakeholderGroupIndex, poll: Poll, vote: Nam
             name=ctx.localize_optional(vote.name),
             stakeholder_group=groups.find(vote.stakeholder),
         ),
-        capacity=vote.capacity,
-        capacity_label=ctx.localize(format_capacity(vote.capacity)) if vote.capacity else None,
         ballot=make_ballot(poll, vote.choice),
         label=choice.label,
         side=choice.side,

@@ -1,11 +1,11 @@
-"""Views of conflicts of interest: recusals and statements of interest."""
+"""Views of recusals, and of other notes on the voter roll."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, FieldList, Paragraph
-from bot.i18n import LazyText, Plural, Text, join_and, verbatim_text
+from bot.i18n import LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import join_sentences
 from commands.polls.domain.details import CallerVote, PollDetails
 from storage.polls.ballots import RollMember
@@ -20,15 +20,13 @@ def format_recusal_status(caller_vote: CallerVote) -> LazyText | None:
     return Text("You have recused yourself from this poll.") if caller_vote.is_recused else None
 
 
-def render_recusal_and_interest_summary(details: PollDetails) -> Iterable[Block]:
-    """Render a public paragraph on recusals, departures and declared interests."""
+def render_recusal_summary(details: PollDetails) -> Iterable[Block]:
+    """Render a public paragraph on recusals and departures."""
     sentences: list[LazyText] = []
     if n := details.recusal_count:
         sentences.append(Plural("{n} member has recused themselves.", "{n} members have recused themselves.", n=n))
     if n := details.departed_voter_count:
         sentences.append(Plural("{n} member left during the vote.", "{n} members left during the vote.", n=n))
-    if n := details.declared_interest_count:
-        sentences.append(Plural("{n} person declared an interest.", "{n} people declared an interest.", n=n))
     if sentences:
         yield Paragraph(join_sentences(*sentences))
 
@@ -36,19 +34,18 @@ def render_recusal_and_interest_summary(details: PollDetails) -> Iterable[Block]
 # Voter roll
 
 
-def format_voter_name(voter: RollMember, *, has_interest: bool) -> LazyText:
-    """Format a name on the voter roll, with notes such as "away" or "declared an interest"."""
-    notes: list[LazyText] = []
-    if voter.exclusion == ExclusionReason.RECUSED:
-        notes.append(Text("recused"))
-    elif voter.exclusion in (ExclusionReason.LEFT_UNCOUNTED, ExclusionReason.LEFT_STILL_COUNTED):
-        notes.append(Text("left the channel"))
-    elif not voter.is_available:
-        notes.append(Text("away"))
-    if has_interest:
-        notes.append(Text("declared an interest"))
+def format_voter_name(voter: RollMember) -> LazyText:
+    """Format a name on the voter roll, with a note such as "away" or "recused"."""
     name = verbatim_text(voter.name)
-    return Text("{name} ({notes})", name=name, notes=join_and(*notes)) if notes else name
+    if voter.exclusion == ExclusionReason.RECUSED:
+        note = Text("recused")
+    elif voter.exclusion in (ExclusionReason.LEFT_UNCOUNTED, ExclusionReason.LEFT_STILL_COUNTED):
+        note = Text("left the channel")
+    elif not voter.is_available:
+        note = Text("away")
+    else:
+        return name
+    return Text("{name} ({notes})", name=name, notes=note)
 
 
 def render_recusals(recusal_list: Sequence[Recusal]) -> Iterable[Block]:

@@ -7,7 +7,6 @@ import pytest
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.scenarios.mailing_lists import add_mailing_list
-from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.site import get_email_text
 
 QUESTION = "Publish draft-ietf-tcpm-rack-13 as a standard?"
@@ -50,23 +49,6 @@ async def test_ietf_last_call_runs_on_a_mailing_list(pooled_database_url: str, r
         assert {str(post["Subject"]).strip() for post in thread} == {f"Re: {call['Subject']}"}
         weekly = [post for post in mailing_list.archive if post["Subject"].startswith("Digest for Clocks WG")]
         assert len(weekly) == 2, "the overdue outcome is not news for the list, so the later weeks have none"
-
-
-async def test_result_on_the_list_has_the_ai_label(pooled_database_url: str) -> None:
-    async with open_reply_mailbox(pooled_database_url) as mailbox:
-        mailing_list = FakeMailingList(mailbox)
-        ana = await create_web_group(mailbox.site, is_public=False)
-        await add_mailing_list(mailing_list, ana)
-        for line in (
-            "/policy set ask:ai",
-            '/poll open "Meet in May?" closes:"in 8 days"',
-            "/disclose P-1 ai generated",
-            "/vote P-1 yes",
-        ):
-            await ana.send(line)
-        await mailbox.site.world.advance(days=20)
-        posts = [(post["Subject"], get_email_text(post)) for post in mailing_list.archive]
-        assert any(subject.startswith("Re: ") and "AI-generated." in text for subject, text in posts), posts
 
 
 async def test_new_year_causes_no_empty_digest_in_a_private_group(pooled_database_url: str) -> None:

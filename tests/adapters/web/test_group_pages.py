@@ -97,7 +97,7 @@ async def test_members_are_filtered(amina: WebClient) -> None:
 
 
 async def test_observer_cannot_read_statements_of_interest(site: Site, amina: WebClient) -> None:
-    await site.world.get_actor("ana").send('/disclose interest "Employed by the regulator"')
+    await site.world.get_actor("ana").send('/disclose "Employed by the regulator"')
     assert "Employed by the regulator" in (await amina.get("/harmattan/members/1")).text
     await site.world.get_actor("ana").send('/member role "Amina Diallo" observer')
     assert "Employed by the regulator" not in (await amina.get("/harmattan/members/1")).text

@@ -1,4 +1,4 @@
-"""The checklist and the New menu of a group's overview, and the participation policy to which it links."""
+"""The checklist and the New menu of a group's overview."""
 
 from __future__ import annotations
 
@@ -19,16 +19,6 @@ async def test_new_menu_begins_with_the_five_core_features(site: Site) -> None:
     assert commands[:5] == ["poll.open", "poll.open", "decision.record", "poll.open", "poll.open"]
     assert commands[5:10] == ["poll.ask", "action.add", "reminder.add", "rotation.create", "digest.schedule"]
     assert 'id="new"' not in (await site.make_client().get("/harmattan")).text
-
-
-async def test_standing_questions_are_read_and_edited_on_their_page(site: Site) -> None:
-    founder = await create_web_group(site)
-    await founder.send("/group settings checklist:no")
-    ana = await sign_in_as(site, "ana")
-    form = await ana.click("Edit", await ana.click("Participation policy", await ana.get("/harmattan")))
-    saved = await ana.click("Save", form, **{"f-proposal": "Who is <b>affected</b>?"})
-    assert "/harmattan/policy" in saved.url
-    assert "for proposals Who is <b>affected</b>? The answers appear" in saved.visible_text
 
 
 @pytest.mark.postgres

@@ -23,7 +23,6 @@ async def test_member_returns_to_the_roll_without_their_earlier_vote(world: Worl
     await ben.send("/vote P-1 yes")
     await ben.send("/poll recuse P-1 confirmed:yes")
     assert "Withdraw recusal" in await read_reply(ben, "/poll show P-1")
-    assert "Withdraw recusal" in await read_reply(ben, '/disclose P-1 interest "None" recuse:no')
     await ben.send("/vote P-1 no", expect="refusal")
     await ben.click("Withdraw recusal")
     await ben.send("/poll recuse P-1 withdraw:yes", expect="refusal")

@@ -122,7 +122,7 @@ async def _simulate_week(world: World) -> None:
     await ana.send(f'/poll "All?" threshold:2/3 {soon}')
     await ana.send('/action add "Buy it" who:@ben due:tomorrow')
     await ana.send('/meet "in 2 days"')
-    await dan.send('/disclose interest "I sell tea"')
+    await dan.send('/disclose "I sell tea"')
     await cleo.send('/object P-2 "I cannot drink it"')
     await cleo.send('/remind "Agenda" tomorrow')
     await cleo.send("/away tomorrow")

@@ -132,7 +132,7 @@ class ChatAndEmailWorld:
 
     async def accept(self, name: str, channel: str = MAIN_CHANNEL) -> None:
         """Accept an invitation, by doing something in the group for the first time."""
-        await self.send(name, '/disclose interest "Nothing to declare"', channel)
+        await self.send(name, "/member accept", channel)
 
     async def simulate_downtime(self, duration: timedelta) -> None:
         """Stop the bot, let time pass, and start it again."""

@@ -24,7 +24,7 @@ ana: /charter show preset:consent
 ana: /settings
 ana: /settings language:fr
 ana: /member list
-chloe: /disclose interest "Je conseille deux fournisseurs"
+chloe: /disclose "Je conseille deux fournisseurs"
 dia: /member show
 
 # Votes

@@ -50,6 +50,7 @@ async def create_personal_data(world: World) -> tuple[Actor, Actor]:
     await ana.send('/group create "Tea"')
     lines = (
         (ana, "/member join government"),
+        (ana, "/group modules on:disclosures"),
         (zoe, '/member join "civil society" region:Polynesia affiliation:Leafwise'),
         (ben, '/member join "private sector"'),
         (dan, '/member join "civil society"'),
@@ -59,7 +60,7 @@ async def create_personal_data(world: World) -> tuple[Actor, Actor]:
         (zoe, "/settings zone:Nairobi"),
         (zoe, "/settings language:fr"),
         (zoe, "/settings language:en"),
-        (zoe, '/disclose interest "I own shares in tea"'),
+        (zoe, '/disclose "I own shares in tea"'),
         (zoe, '/poll open "Green tea?" closes:"in 3 days"'),
         (zoe, '/poll vote P-1 no reason:"mouldy leaves"'),
         (ana, '/poll open "Which cup?" method:consent'),

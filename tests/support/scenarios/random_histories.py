@@ -203,7 +203,7 @@ class RandomHistory:
                     await self.world.invite(coordinator, name, channel)
                 else:
                     await self._send(coordinator, f'/member add @{name} stakeholder:"government"', channel)
-                    await self._send(name, '/disclose interest "Nothing to declare"', channel)
+                    await self._send(name, "/member accept", channel)
         for name in PEOPLE:
             channels = self._list_channels(name)
             self.settings[name] = [NotificationSettings(self.now, self.timezones[channels[0]])]

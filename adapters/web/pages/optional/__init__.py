@@ -18,7 +18,6 @@ PAGES = (
     Page(GROUP + "/{period:period}", "reports/detail.html", {"report": "reports"}),
     Page(GROUP + "/requests", "liaisons/list.html", {"requests": "requests"}, command="liaison list"),
     Page(GROUP + "/{request:Q}", "liaisons/detail.html", {"liaison": "requests/{request}"}),
-    Page(GROUP + "/policy", "group/policy.html", {"policy": "policy"}, command="policy show"),
     Page(GROUP + "/library", "group/library.html", {"library": "library"}, command="library"),
     Page(GROUP + "/subgroups", "group/subgroups.html", {"related": "subgroups"}, command="subgroup list"),
 )

@@ -36,7 +36,6 @@ _TOPIC_ALIASES = {
     "recall": "member recall",
     "recusal": "poll recuse",
     "recuse": "poll recuse",
-    "statement of interest": "disclose",
     "turn": "rotation",
 }
 """Terms of the field, each with the topic or command that it stands for."""

@@ -15,7 +15,6 @@ from bot.framework.permissions import can_use_command
 from bot.framework.router import CommandRouter
 from bot.framework.signature import get_signature
 from bot.i18n import Text
-from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
 from commands.common.context import Context
 from commands.governance.decisions import forms, permissions
 from commands.governance.decisions.commands import DetermineOutcome, ListDecisions, ShowDecision
@@ -25,7 +24,6 @@ from commands.governance.decisions.views import cards
 from commands.polls.selectors import determination
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
 from commands.polls.selectors.records import list_open_records
-from storage import disclosures
 from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision
 from storage.objections.objections import summarize_objections_by_poll
@@ -93,10 +91,7 @@ def show_decision(ctx: Context, command: ShowDecision) -> Reply:
         *available_buttons.list_add_action_buttons(ctx, decision),
         *available_buttons.list_member_buttons(ctx, decision),
     )
-    details = (
-        *_render_appeals_and_minority_views(ctx, decision),
-        *ctx.registry.collect_related_details(ctx, "decided poll", poll).blocks,
-    )
+    details = _render_appeals_and_minority_views(ctx, decision)
     return Reply(
         cards.render_decision(decision, outcome, details, buttons),
         list_item=cards.make_list_item(decision, outcome),
@@ -114,18 +109,9 @@ def show_decision_list(ctx: Context, command: ListDecisions) -> Reply:
         partial(ListDecisions, state=command.state, search=command.search, page=command.page + 1),
         ctx.group.id,
     )
-    jurisdictions = disclosures.count_jurisdictions(ctx.tx, [row.poll.id for row in rows])
     shown = rows[:DECISIONS_PER_PAGE]
     outcomes = list_outcomes(ctx.tx, shown, public=ctx.is_outsider)
-    lines = [
-        (
-            row.decision,
-            outcomes[row.poll.id],
-            format_jurisdiction_conflicts(jurisdictions.get(row.poll.id)),
-        )
-        for row in shown
-        if row.decision
-    ]
+    lines = [(row.decision, outcomes[row.poll.id]) for row in shown if row.decision]
     open_records = () if offset or command.state else list_open_records(ctx, command.search)
     disputes = summarize_objections_by_poll(ctx.tx, open_records) if open_records else {}
     pending = [(poll, bool(disputes[poll.id].open_short_ids)) for poll in open_records]

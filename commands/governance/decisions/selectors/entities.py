@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from bot.contracts.interactions import Suggestion, SystemActor
@@ -11,20 +11,17 @@ from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text, verbatim_text
 from bot.parse.tokenizer import parse_short_id_number
-from bot.rendering.disclosure_labels import format_jurisdiction_conflicts
 from commands.common.context import Context
 from commands.governance.decisions.schemas import DecisionListItem
 from commands.governance.decisions.views import cards
 from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import list_outcomes
 from commands.polls.selectors.read_models import make_outcome
-from storage import disclosures
 from storage.db.normalize import contains_words, filter_matches, normalize_name
 from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.members import people
 from storage.polls import closed
-from storage.polls.annotations import get_annotations
 from storage.polls.closed import EndedPoll
 
 MAX_DECISIONS_SEARCHED = 1000
@@ -110,13 +107,8 @@ def make_list_item(
     ctx: Context,
     outcome: PollOutcome,
     decision: Decision,
-    jurisdictions: Mapping[int, tuple[int, int]] | None = None,
 ) -> DecisionListItem:
-    """Convert a decision, given its outcome. A list loads `jurisdictions` for all rows."""
-    if jurisdictions is None:
-        has_disclosures = get_annotations(ctx.tx, decision.poll_id).has_disclosures
-        jurisdictions = disclosures.count_jurisdictions(ctx.tx, [decision.poll_id]) if has_disclosures else {}
-    conflicts = format_jurisdiction_conflicts(jurisdictions.get(decision.poll_id))
+    """Convert a decision, given its outcome."""
     return DecisionListItem(
         id=decision.short_id,
         poll_id=decision.poll.short_id,
@@ -125,7 +117,6 @@ def make_list_item(
         state_label=ctx.localize(_STATE_LABELS[decision.state]),
         outcome=make_outcome(ctx, outcome),
         decided_at=decision.decided_at,
-        jurisdiction_summary=ctx.localize(conflicts) if conflicts else None,
     )
 
 

@@ -1,0 +1,1 @@
+"""Statements of interest, which members keep on their profiles."""

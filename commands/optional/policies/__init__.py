@@ -1,1 +1,0 @@
-"""The participation policy: terms for contributions, and standing questions for proposals and members."""
