@@ -15,8 +15,8 @@ MAX_BUTTON_OR_OPTION_LABEL_LENGTH = 75
 """The text of a button or a menu option."""
 MAX_BUTTONS_PER_ROW = 5
 """Slack allows 25."""
-MAX_FALLBACK_TEXT_LENGTH = 3900
-"""The fallback text that accompanies the blocks. `chat.update` allows 4,000."""
+MAX_FALLBACK_TEXT_BYTES = 3900
+"""The fallback text that accompanies the blocks, in UTF-8. `chat.update` allows 4,000 bytes, not characters."""
 MAX_SELECT_OPTIONS = 100
 MAX_OPTION_VALUE_LENGTH = 75
 """Some sources say 150. The smaller value is safe."""

@@ -21,7 +21,7 @@ from adapters.slack.rendering import (
     render_overflow_menu,
     split_text,
     truncate_blocks,
-    truncate_mrkdwn,
+    truncate_fallback_text,
 )
 from bot.blocks import (
     Block,
@@ -188,7 +188,4 @@ def _split_into_pages(slack_blocks: Sequence[Json], content: MessageContent) -> 
 
 
 def _render_page_text(slack_blocks: Iterable[Json]) -> str:
-    return (
-        truncate_mrkdwn("\n".join(filter(None, map(get_block_text, slack_blocks))), limits.MAX_FALLBACK_TEXT_LENGTH)
-        or "…"
-    )
+    return truncate_fallback_text("\n".join(filter(None, map(get_block_text, slack_blocks)))) or "…"

@@ -107,9 +107,13 @@ def render_message(blocks: Sequence[Block], locale: UserLocale, *, max_tables: i
 
 def render_fallback_text(blocks: Iterable[Block], locale: UserLocale) -> str:
     """Render blocks as the message's fallback text, without buttons and truncated to fit."""
-    return truncate_mrkdwn(
-        render_plain_text(blocks, locale, buttons=False, markup=_FALLBACK), limits.MAX_FALLBACK_TEXT_LENGTH
-    )
+    return truncate_fallback_text(render_plain_text(blocks, locale, buttons=False, markup=_FALLBACK))
+
+
+def truncate_fallback_text(text: str) -> str:
+    """Truncate a fallback text to Slack's limit, which counts bytes."""
+    fitting = text.encode()[: limits.MAX_FALLBACK_TEXT_BYTES].decode(errors="ignore")
+    return truncate_mrkdwn(text, len(fitting))
 
 
 def render_notification_text(content: MessageContent) -> str:
@@ -118,7 +122,7 @@ def render_notification_text(content: MessageContent) -> str:
     match content.blocks:
         case (Heading(), *rest) if content.is_card:
             text = f"{text}\n{render_fallback_text(rest, content.locale)}".rstrip()
-    return truncate_mrkdwn(text, limits.MAX_FALLBACK_TEXT_LENGTH) or "…"
+    return truncate_fallback_text(text) or "…"
 
 
 def render_plain_text_object(text: LazyText, locale: UserLocale, max_length: int) -> Json:

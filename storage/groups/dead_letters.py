@@ -24,10 +24,8 @@ from storage.groups.tables import IS_COORDINATOR_CONDITION, GroupChannel, select
 
 CHANNEL_LOST_FAILURES = (DeliveryFailure.NO_CHANNEL, DeliveryFailure.ARCHIVED, DeliveryFailure.POSTS_ONLY)
 """The failures after which a group needs another channel."""
-IS_FAILED_CONDITION = IS_UNSENT_CONDITION & (
-    (col(OutboxEntry.state) == OutboxState.DEAD_LETTER) | IS_HELD_CONDITION | IS_DEFERRED_CONDITION
-)
-"""Dead letters, and blocked messages still being retried. `IS_UNSENT_CONDITION` lets an index skip all sent cards."""
+IS_FAILED_CONDITION = IS_UNSENT_CONDITION & col(OutboxEntry.failure).is_not(None)
+"""Dead letters, and refused messages being retried. `IS_UNSENT_CONDITION` lets an index skip all sent cards."""
 FAILED_MESSAGE_INBOX_QUERY = select_rows_in_person_groups(GroupChannel, IS_COORDINATOR_CONDITION).join(
     OutboxEntry, (col(OutboxEntry.address) == GroupChannel.address) & IS_FAILED_CONDITION
 )
@@ -45,8 +43,9 @@ class ChannelFailure(NamedTuple):
 def list_channel_failures(session: Session, group_id: int) -> list[ChannelFailure]:
     """List the delivery failures in a group's channels, by address and reason."""
     failure = col(OutboxEntry.address), col(OutboxEntry.failure)
+    is_given_up = (col(OutboxEntry.state) == OutboxState.DEAD_LETTER) | ~(IS_HELD_CONDITION | IS_DEFERRED_CONDITION)
     query = (
-        sa.select(*failure, func.count().filter(col(OutboxEntry.state) == OutboxState.DEAD_LETTER))
+        sa.select(*failure, func.count().filter(is_given_up))
         .join_from(OutboxEntry, GroupChannel, col(GroupChannel.address) == OutboxEntry.address)
         .where(IS_FAILED_CONDITION, col(GroupChannel.group_id) == group_id)
         .group_by(*failure)

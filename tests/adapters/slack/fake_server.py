@@ -261,6 +261,8 @@ class FakeSlack:
         return params
 
     def _validate_call(self, method: str, params: Json, *, as_json: bool) -> None:
+        if len(str(params.get("text", "")).encode()) > 4000:
+            self.violations.append(f"{method}: text too long")
         if not contract.HAS_CONTRACTS:
             return
         spec = contract.find_method_spec(method)
@@ -277,8 +279,6 @@ class FakeSlack:
         self._validate_blocks(method, params)
         for error in contract.list_view_errors(params["view"]) if params.get("view") else ():
             self.violations.append(f"{method}: {error}")
-        if len(str(params.get("text", ""))) > 4000:
-            self.violations.append(f"{method}: text too long")
 
     def _blocks_validate(self, params: Json) -> Json:
         self._validate_blocks("blocks.validate", params.get("message", {}))

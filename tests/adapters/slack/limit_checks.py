@@ -47,7 +47,7 @@ def _check_blocks(blocks: tuple[Block, ...], locale: UserLocale) -> None:
 
 
 def check_rendered(rendered: RenderedMessage) -> None:
-    assert 0 < len(rendered.fallback_text) <= 4000
+    assert 0 < len(rendered.fallback_text.encode()) <= 4000
     check_commands(rendered.fallback_text, *list_block_texts(rendered.blocks))
     assert 0 < len(rendered.blocks) <= MAX_MESSAGE_BLOCKS
     assert sum(len(text) for text in list_block_texts(rendered.blocks)) <= 13_000

@@ -88,3 +88,29 @@ async def test_click_is_answered_where_its_card_is(
     await ana.send_payload("interactive", click)
     await rig.slack.wait_until(lambda: len(ana.list_private_messages()) >= before + len(threads), "the answers")
     assert [reply.thread for reply in ana.list_private_messages()[before:]] == threads
+
+
+async def test_card_with_chinese_answers_can_be_edited(rig: SlackRig, ana: SlackUser) -> None:
+    members = [add_slack_user(rig.slack, ana.deliver, f"member{number}") for number in range(8)]
+    for member in members:
+        await member.run_command("join")
+    await ana.run_command('ask "下周的计划是什么?"')
+    await rig.run_pending()
+    for member in members:
+        await member.run_command(f'answer P-2 "{"进展顺利" * 50}"')
+    await rig.run_pending()
+    assert 3000 < max(len(call["text"].encode()) for call in rig.slack.list_calls("chat.update")) <= 4000
+
+
+@pytest.mark.logs_errors("message_failed")
+async def test_refused_edit_stays_reported_until_the_card_heals(
+    rig: SlackRig, ana: SlackUser, card: FakeMessage
+) -> None:
+    rig.slack.faults["chat.update"].append(InjectedFault(200, "msg_too_long"))
+    await ana.click_button("Yes", card)
+    await rig.run_pending()
+    await ana.click_button("No", card)
+    report = (await ana.run_command("inbox")).block_text
+    assert "have not been delivered" in report, "a report that vanished during the attempt would come again as news"
+    await rig.run_pending()
+    assert "have not been delivered" not in (await ana.run_command("inbox")).block_text
