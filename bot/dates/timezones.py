@@ -180,6 +180,8 @@ def find_timezone(name: str) -> str | None:
 
     Abbreviations such as EST, CET and IST are not. They refer to several places, or are wrong for half the year.
     """
+    if not name:  # Discord reports no time zone, and a search would load the cities of every language.
+        return None
     exact = _load_names().get(_normalize_name(name))  # Fast path: platforms send exact IANA names.
     return (
         exact

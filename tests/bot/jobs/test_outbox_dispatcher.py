@@ -9,7 +9,8 @@ from datetime import timedelta
 import pytest
 
 from bot.addresses import ChannelRef
-from bot.framework.messages import MIN_CARD_EDIT_INTERVAL
+from bot.errors import GatewayError
+from bot.framework.messages import CARD_EDIT_INTERVAL
 from bot.i18n import Text
 from bot.jobs import outbox_dispatcher
 from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_SEND_ATTEMPTS, OutboxDispatcher
@@ -502,22 +503,59 @@ async def test_change_while_the_card_is_in_flight_is_not_lost(outbox: OutboxHarn
     assert outbox.gateway.edits[-1] == "Cups on the shelf: 4"
 
 
-async def test_card_edits_are_throttled(outbox: OutboxHarness) -> None:
-    outbox.card_edit_interval = timedelta(seconds=3)
+async def test_calm_change_shows_at_once(outbox: OutboxHarness) -> None:
+    outbox.card_edit_interval = CARD_EDIT_INTERVAL
     await outbox.restart()
+    for edit_count, pause_seconds in enumerate((0.1, 0.1, 2, 2, 0)):
+        await outbox.update_card()
+        await outbox.advance(0)
+        assert len(outbox.gateway.edits) == edit_count
+        await outbox.advance(pause_seconds)
+
+
+async def test_burst_stays_within_five_edits_in_five_seconds(outbox: OutboxHarness) -> None:
+    outbox.card_edit_interval = CARD_EDIT_INTERVAL
+    await outbox.restart()
+    for _ in range(21):
+        await outbox.update_card()
+        await outbox.advance(0.25)
+    assert len(outbox.gateway.edits) == 5
+    await outbox.advance(1.5)
+    assert outbox.gateway.edits[-1] == "Cups on the shelf: 21"
+
+
+async def test_refused_card_is_tried_once_for_each_change(outbox: OutboxHarness) -> None:
     await outbox.update_card()
     await outbox.advance(0)
-    for _ in range(6):
+    outbox.gateway.queue_failures(*[GatewayError("no", permanent=True)] * 2)
+    for _ in range(2):
         await outbox.update_card()
-        await outbox.advance(1)
-    assert outbox.gateway.edits == ["Cups on the shelf: 4", "Cups on the shelf: 7"]
-    await outbox.advance(60)
-    assert len(outbox.gateway.edits) == 2
+        await outbox.advance(3600)
+        assert len(await outbox.list_dead_letters()) == 1
+    assert outbox.gateway.edits == []
+    await outbox.update_card()
+    await outbox.advance(0)
+    assert outbox.gateway.edits == ["Cups on the shelf: 4"]
+    assert await outbox.list_dead_letters() == []
+
+
+async def test_change_during_a_refused_edit_is_not_lost(outbox: OutboxHarness) -> None:
+    async def change_once(channel: ChannelRef) -> None:
+        outbox.gateway.on_attempt = None
+        await outbox.update_card()
+
+    await outbox.update_card()
+    await outbox.advance(0)
+    outbox.gateway.queue_failures(GatewayError("no", permanent=True))
+    outbox.gateway.on_attempt = change_once
+    await outbox.update_card()
+    await outbox.advance(0)
+    assert outbox.gateway.edits == ["Cups on the shelf: 3"]
 
 
 @pytest.mark.parametrize("card_count", [1, 5])
 async def test_busy_cards_share_the_limit_of_their_workspace(outbox: OutboxHarness, card_count: int) -> None:
-    outbox.card_edit_interval = MIN_CARD_EDIT_INTERVAL
+    outbox.card_edit_interval = CARD_EDIT_INTERVAL
     await outbox.restart()
     await outbox.app.store.write(
         lambda tx: [groups.create_group(tx, name, name, "UTC", "en", START) for name in "abcd"]
