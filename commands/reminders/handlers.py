@@ -33,6 +33,7 @@ from commands.reminders.selectors import finding
 from commands.reminders.services import ReminderChange
 from commands.reminders.views import ListEntry
 from storage import reminders
+from storage.engine import outbox
 from storage.reminders import Reminder
 
 router = CommandRouter(Reminder)
@@ -143,6 +144,8 @@ def complete_reminder(ctx: Context, command: CompleteReminder) -> Reply:
     if not permissions.can_edit(ctx, reminder):  # A recipient acts only for themselves.
         return dismiss_reminder(ctx, DismissReminder(reminder=reminder))
     change = services.complete_reminder(ctx, reminder, was_sent=command.sent)
+    if reminder.message_subject:
+        outbox.refresh_cards(ctx.tx, notifications.REMINDER_MESSAGE, reminder.message_subject)
     return views.render_completed(reminder, _offer_undo(ctx, command, change))
 
 

@@ -13,6 +13,7 @@ from simcord.enums import OverwriteType
 from tests.adapters.discord import fake_permissions
 from tests.adapters.discord.scenarios.test_scheduled_events import list_events
 from tests.adapters.discord.simulation import Member, Simulation
+from tests.adapters.discord.users import get_text
 
 ROTATE = 'rotation create role:host every:"every monday" starts:today platform_role:'
 
@@ -113,3 +114,4 @@ async def test_reminder_alerts_only_if_its_author_and_the_bot_may(
     assert alert.startswith(mention)
     assert "Freeze" in alert
     assert "@everyone" not in alert.removeprefix(mention)
+    assert get_text(simulation.get_message("Freeze")).startswith(mention), "the card that replaces the alert"

@@ -6,9 +6,12 @@ from datetime import UTC, datetime
 from typing import Any
 
 import discord
+from sqlmodel import select
 
 from adapters.discord.gateway import DiscordGateway
 from bot.addresses import AccountRef, ChannelRef
+from commands.reminders.notifications import REMINDER_MESSAGE
+from storage.engine.outbox import OutboxEntry
 from tests.adapters.discord.simulation import Member, Simulation
 from tests.adapters.discord.users import get_buttons
 
@@ -126,3 +129,21 @@ async def test_reminder_for_closed_dms_is_announced_by_a_mention(simulation: Sim
     assert "Call the doctor" in (await ana.run_command("inbox")).text
     assert list_alerts(ana) == [f"A reminder that you set is due {ana.actor.mention}"]
     assert not simulation.has_message("Call the doctor")
+
+
+async def test_reminder_loses_its_buttons_when_it_is_done(simulation: Simulation, ana: Member) -> None:
+    for text in ("Call Sam", "Buy tea"):
+        await ana.run_command("remind", text=text, when="every day 15:00")
+    await simulation.advance(hours=8)
+    direct = ana.actor.user.dm_channel
+    for expected in (["1 · Done", "2 · Done"], ["Done"]):
+        (message,) = simulation.list_messages(direct)
+        assert [label for label in get_buttons(message) if "Done" in label] == expected
+        await ana.click(expected[0], message)
+    (message,) = simulation.list_messages(direct)
+    assert "Call Sam" in message["content"]
+    assert list(get_buttons(message)) == ["My inbox"]
+    await simulation.advance(days=1)
+    assert ["1 · Done" in get_buttons(message) for message in simulation.list_messages(direct)] == [False, True]
+    cards = select(OutboxEntry.id).where(OutboxEntry.kind == REMINDER_MESSAGE)
+    assert len(await simulation.app.store.read(lambda tx: tx.exec(cards).all())) == 1, "only the newest is kept"
