@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import re
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -19,7 +20,7 @@ from adapters.discord.directory import DiscordDirectory
 from adapters.discord.errors import REQUEST_ERRORS
 from adapters.discord.interaction import InteractionInfo, parse_interaction
 from adapters.discord.limits import SECOND_SELECT_MENU_ID_PREFIX
-from adapters.discord.manifest import PREVIEW_PARAM, ContextMenuSpec, Option, SlashCommandSpec
+from adapters.discord.manifest import PREVIEW_PARAM, ContextMenuSpec, Option, OptionKind, SlashCommandSpec
 from adapters.discord.markup import PLATFORM
 from adapters.discord.member_events import DiscordMemberEvents
 from adapters.discord.modals import MODAL_ID_PREFIX, PREVIEW_MODAL_ID_PREFIX, parse_modal_values
@@ -30,7 +31,7 @@ from bot.engine.adapter_support import (
     save_paged_request,
     suggest_autocomplete_values,
 )
-from bot.engine.command_search import strip_description, suggest_commands
+from bot.engine.command_search import suggest_commands
 from bot.engine.dispatcher import Engine
 from bot.framework.buttons import CONTINUE_DRAFT_PATH
 from bot.framework.pagination import get_requested_page
@@ -47,6 +48,8 @@ DEFER_RESPONSE_AFTER_SECONDS: Final = 1.5
 _UNRECOGNIZED_NOTICE: Final = Text(
     "This message is from a different version of Convenor. Please run the command again, or use /inbox"
 )
+_COMMAND_REMARK: Final = re.compile(r"^([a-z ]+) ⟨[^⟩]*⟩")
+"""A picked command with its description. Later brackets in the line are the user's own."""
 
 RequestHandler = Callable[[Request], Awaitable[Response]]
 
@@ -102,7 +105,7 @@ class InteractionDispatcher(Generic[T]):
         arguments.pop(option.param.name, None)
         request = _make_request(info, RequestSource.SLASH, arguments, path=spec.signature.path)
         request = await self.directory.resolve_mentions(request, info.raw_data.get("resolved"))
-        prefix = sanitize_text(_unquote_value(_format_option_value(text)))
+        prefix = sanitize_text(_convert_option_value(option, text))
         suggestions = await suggest_autocomplete_values(self._engine, request, option.param.name, prefix)
         return responses.render_autocomplete_choices(interaction, suggestions)
 
@@ -110,14 +113,15 @@ class InteractionDispatcher(Generic[T]):
         """Run the line that was typed or picked in `/convenor`, and respond."""
         info = parse_interaction(interaction)
         self._member_events.retry_channel_if_permitted(info)
-        request = replace(_make_request(info, RequestSource.LINE, {}), line=strip_description(str(line)))
+        request = replace(_make_request(info, RequestSource.LINE, {}), line=_COMMAND_REMARK.sub(r"\1 ", str(line)))
         await self._execute_and_respond(interaction, request, self._engine.handle)
 
     async def handle_line_autocomplete(
         self, interaction: discord.Interaction, text: str
     ) -> list[app_commands.Choice[str]]:
         """Return the commands that match what has been typed into `/convenor`."""
-        request = replace(_make_request(parse_interaction(interaction), RequestSource.LINE, {}), line=str(text))
+        line = _COMMAND_REMARK.sub(r"\1 ", str(text))
+        request = replace(_make_request(parse_interaction(interaction), RequestSource.LINE, {}), line=line)
         return responses.render_autocomplete_choices(interaction, await suggest_commands(self._engine, request))
 
     async def handle_context_menu(
@@ -263,10 +267,15 @@ def parse_slash_command(info: InteractionInfo, spec: SlashCommandSpec, values: M
 def _convert_option_values(spec: SlashCommandSpec, values: Mapping[str, Any]) -> dict[str, str]:
     """Convert option values to the engine's arguments, by parameter name."""
     return {
-        option.param.name: _unquote_value(_format_option_value(value))
+        option.param.name: _convert_option_value(option, value)
         for option in spec.options
         if (value := values.get(option.name.default)) is not None
     }
+
+
+def _convert_option_value(option: Option, value: Any) -> str:
+    text = _format_option_value(value)
+    return _unquote_value(responses.strip_remarks(text) if option.kind is OptionKind.AUTOCOMPLETE else text)
 
 
 def _format_option_value(value: Any) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import re
 from collections.abc import Awaitable, Callable
 from io import BytesIO
 from typing import Final
@@ -23,16 +24,18 @@ from adapters.discord.modals import render_modal
 from adapters.discord.previews import render_preview
 from adapters.discord.rendering import make_action_row, render_blocks, render_reply
 from bot.blocks import ButtonRow, Paragraph
-from bot.contracts.interactions import Attachment, Form, Reply, Response, Suggestions, UserLocale
+from bot.contracts.interactions import Attachment, Form, Reply, Response, Suggestion, Suggestions, UserLocale
 from bot.framework.buttons import make_edit_draft_button
 from bot.framework.pagination import make_pagination_buttons
 from bot.i18n import Code, Text
-from bot.rendering.truncation import format_one_line
+from bot.rendering.formatter import remove_isolates
+from bot.rendering.truncation import format_one_line, truncate_text
 
 log = logging.getLogger(__name__)
 
 _PAGINATION_COMPONENTS: Final = 3
 """The components used by the pagination row: the row itself and two buttons."""
+_REMARK: Final = re.compile(" ⟨[^⟩]{0,100}⟩")
 
 
 # Sending. Except for `send_error_notice`, these raise `discord.HTTPException` or a connection error.
@@ -167,10 +170,29 @@ def render_autocomplete_choices(
     """Render up to 25 autocomplete choices, omitting those whose value is empty or too long."""
     locale = _get_user_locale(interaction)
     return [
-        app_commands.Choice(name=format_one_line(item.label, locale, MAX_CHOICE_LENGTH) or item.value, value=item.value)
+        app_commands.Choice(name=_format_choice_name(item, locale), value=item.value)
         for item in suggestions.items[:MAX_CHOICES]
         if 0 < len(item.value) <= MAX_CHOICE_LENGTH
     ]
+
+
+def _format_choice_name(suggestion: Suggestion, locale: UserLocale) -> str:
+    """Format a suggestion as valid input, followed by a remark: `P-1 ⟨Shall we meet? (open)⟩`."""
+    label = remove_isolates(format_one_line(suggestion.label, locale, MAX_CHOICE_LENGTH - len("⟨⟩")))
+    remark = format_one_line(suggestion.description, locale, MAX_CHOICE_LENGTH) if suggestion.description else ""
+    if label.startswith(f"{suggestion.value} "):
+        remark = label.removeprefix(f"{suggestion.value} ")
+        label = suggestion.value
+    elif not label or "…" in label:  # A shortened label would mean nothing.
+        remark = label
+        label = suggestion.value
+    room = MAX_CHOICE_LENGTH - len(f"{label} ⟨⟩")
+    return f"{label} ⟨{truncate_text(remark.replace('⟩', '>'), room)}⟩" if remark and room > 1 else label
+
+
+def strip_remarks(text: str) -> str:
+    """Remove the remarks from picked suggestions. Discord sends the name, not the value, if the field is edited."""
+    return _REMARK.sub("", text)
 
 
 def render_reply_page(reply: Reply, draft: str, page: int, command_mentions: CommandMentions) -> ui.LayoutView:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from itertools import islice
 
 from bot.contracts.interactions import Request, Suggestion, Suggestions
@@ -20,18 +19,9 @@ from bot.i18n.input_words import translate_command_word
 from bot.parse.command_finder import CommandMatch
 from bot.parse.parser import CommandParser
 from bot.ports.store import T
-from bot.rendering.truncation import truncate_text
 
 _MAX_QUERY_LENGTH = 100
 """Characters. Anything longer is a whole command, and not a search."""
-_MAX_DESCRIPTION_LENGTH = 72
-"""Characters. It leaves room for the path in Discord's labels of 100."""
-_LABEL = re.compile(r"^([a-z ]+) ⟨[^⟩]*⟩")
-
-
-def strip_description(line: str) -> str:
-    """Remove the description from a picked suggestion. Discord sends its label if the user goes on typing."""
-    return _LABEL.sub(r"\1 ", line)
 
 
 async def suggest_commands(engine: Engine[T], request: Request) -> Suggestions:
@@ -39,7 +29,7 @@ async def suggest_commands(engine: Engine[T], request: Request) -> Suggestions:
 
     Each value is a line to run. In a private conversation, the commands of all the caller's groups are suggested.
     """
-    line = strip_description(request.line)
+    line = request.line
 
     def suggest(tx: T) -> Suggestions:
         ctx = engine.make_context(tx, request, {})
@@ -77,10 +67,7 @@ def _list_matches(
         names = (path, command.get_slash_name() or path, fold_case_and_accents(translated))
         description = ctx.localize(command.description)
         searched = " ".join((*names, *command.aliases, fold_case_and_accents(description)))
-        entry = (
-            signature,
-            Suggestion(path, verbatim_text(f"{path} ⟨{truncate_text(description, _MAX_DESCRIPTION_LENGTH)}⟩")),
-        )
+        entry = signature, Suggestion(path, verbatim_text(path), verbatim_text(description))
         if query in names:
             by_name.insert(0, entry)
         elif any(name.startswith(query) for name in names):

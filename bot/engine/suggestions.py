@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any, Final
 
 from bot.contracts.interactions import Suggestion
-from bot.dates import AmbiguousDateError, parse_datetime
+from bot.dates import AmbiguousDateError
 from bot.errors import CommandError
 from bot.framework import visibility
 from bot.framework.context import CommandContext
@@ -28,9 +28,9 @@ from bot.framework.params import (
 )
 from bot.framework.permissions import require_permission
 from bot.framework.signature import GROUP_PARAM, CommandSignature, Param
-from bot.i18n import Code, LongDate, Text, verbatim_text
+from bot.i18n import Code, LongDate, Text, to_text, verbatim_text
 from bot.i18n.catalog import format_weekday_date
-from bot.parse.dates import make_ambiguity_prompt
+from bot.parse.dates import make_ambiguity_prompt, parse_instant, parse_past_day
 from bot.parse.resolver import resolve_arguments
 from bot.parse.schedule import complete_reschedule_phrase, parse_schedule, parse_schedules
 from bot.parse.values import DEFAULT_CHOICE_KEYWORD, ArgumentConversionError, convert_arguments
@@ -45,6 +45,13 @@ SUGGESTED_DATES: Final = (
     ("in 1 month", Text("In 1 month")),
 )
 """The dates that autocomplete offers, as `(value, label)`."""
+_SUGGESTED_PAST_DAYS: Final = (
+    ("today", Text("Today")),
+    ("yesterday", Text("Yesterday")),
+    ("2 days ago", Text("2 days ago")),
+    ("3 days ago", Text("3 days ago")),
+    ("7 days ago", Text("7 days ago")),
+)
 
 
 def list_allowed_suggestions(
@@ -71,6 +78,9 @@ def list_suggestions(
 
     Only choices, entities, people, dates and some texts have suggestions. A boolean always gives "yes" and "no".
     Entities must be visible to the caller and applicable to the command.
+
+    Discord sometimes submits a label instead of its value. A label must therefore mean the same as its value, or
+    begin with it. Remarks belong in the description.
     """
     param_type = param.type
     choices: Sequence[Suggestion]
@@ -160,7 +170,7 @@ def _suggest_typed_schedule(
         return ()
     schedules = parsed if isinstance(parsed, tuple) else (parsed,)
     starts = [_format_understood_date(ctx, schedule.due_at, has_time=schedule.has_time) for schedule in schedules]
-    return (Suggestion(text, Text("{when} ({day})", when=text, day=" | ".join(starts))),)
+    return (Suggestion(text, verbatim_text(text), verbatim_text(" | ".join(starts))),)
 
 
 def _format_understood_date(ctx: CommandContext[T], instant: datetime, *, has_time: bool) -> str:
@@ -170,29 +180,29 @@ def _format_understood_date(ctx: CommandContext[T], instant: datetime, *, has_ti
 
 
 def _list_preset_dates(ctx: CommandContext[T], param_type: DateTimeParam) -> list[Suggestion]:
-    parse = partial(parse_datetime, now=ctx.now, timezone=ctx.locale.timezone, boundary=param_type.boundary)
+    # A label is in the language in which Convenor reads the caller's dates, which need not be the platform's.
     return [
-        Suggestion(text, Text("{when} ({day})", when=label, day=LongDate(parse(text).instant)))
-        for text, label in SUGGESTED_DATES
+        Suggestion(text, verbatim_text(ctx.localize(label)), to_text(LongDate(_parse_date(ctx, param_type, text))))
+        for text, label in (_SUGGESTED_PAST_DAYS if param_type.is_past else SUGGESTED_DATES)
     ]
+
+
+def _parse_date(ctx: CommandContext[T], param_type: DateTimeParam, text: str) -> datetime:
+    if param_type.is_past:
+        return parse_past_day(text, ctx.locale, ctx.now)
+    return parse_instant(text, ctx.locale, ctx.now, param_type.boundary)
 
 
 def _suggest_typed_date(ctx: CommandContext[T], param_type: DateTimeParam, text: str) -> Iterable[Suggestion]:
     """Suggest the meaning of a partly typed date, such as "Friday 11 December, 23:59", or each if it is ambiguous."""
-    locale = ctx.locale
     try:
-        parsed = parse_datetime(
-            text,
-            now=ctx.now,
-            timezone=locale.timezone,
-            language=locale.language,
-            boundary=param_type.boundary,
-        ).instant
+        parsed = _parse_date(ctx, param_type, text)
     except AmbiguousDateError as ambiguous:
-        return [Suggestion(value, label) for label, value in make_ambiguity_prompt(ambiguous, locale)[1]]
-    except ValueError:
+        readings = make_ambiguity_prompt(ambiguous, ctx.locale)[1]
+        return [Suggestion(value, verbatim_text(value), label) for label, value in readings]
+    except (ValueError, ArgumentConversionError):
         return ()
-    if parsed <= ctx.now:
+    if parsed <= ctx.now and not param_type.is_past:
         return ()
-    label = _format_understood_date(ctx, parsed, has_time=not param_type.date_only)
-    return (Suggestion(text, verbatim_text(label)),)
+    meaning = _format_understood_date(ctx, parsed, has_time=not (param_type.date_only or param_type.is_past))
+    return (Suggestion(text, verbatim_text(text), verbatim_text(meaning)),)

@@ -128,7 +128,10 @@ def suggest_audiences(ctx: Context, text: str, is_suitable: SuggestionFilter) ->
     if ctx.membership_or_none is None:
         return suggestions
     suggestions += (
-        Suggestion(rotation.short_id, views.format_holder(rotation.role))
+        Suggestion(
+            rotation.short_id,
+            Text("{id} {text}", id=rotation.short_id, text=views.format_holder(rotation.role)),
+        )
         for rotation in rotations.list_active(ctx.tx, ctx.group.id)
         if normalize_name(text) in normalize_name(f"{rotation.short_id} {rotation.role}")
     )

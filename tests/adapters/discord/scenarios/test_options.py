@@ -53,8 +53,9 @@ async def test_ballot_options_are_suggested(ana: Member) -> None:
 @pytest.mark.parametrize(
     ("name", "option", "text", "expected"),
     [
-        ("poll open", "closes", "friday 15:00", "Friday 4 December, 15:00"),
-        ("remind", "when", "every friday 15:00", "every friday 15:00 (Friday 4 December, 15:00)"),
+        ("poll open", "closes", "friday 15:00", "friday 15:00 ⟨Friday 4 December, 15:00⟩"),
+        ("remind", "when", "every friday 15:00", "every friday 15:00 ⟨Friday 4 December, 15:00⟩"),
+        ("agreed", "on", "monday", "monday ⟨Monday 30 November⟩"),
     ],
 )
 async def test_date_suggestion_shows_what_was_understood(
