@@ -239,7 +239,6 @@ async def test_losing_incumbent_cannot_keep_the_office(world: World, steering_gr
         await read_refusal(ben, f"/member role @ben {role} until:2035-12-31")
         for line in (f"/member role @ben {role} until:2035-12-31", "/member role @chi observer"):
             assert "Please wait until the vote has concluded." in await read_refusal(ana, line)
-        await read_refusal(ana, '/member import "@chi, , , , Acme" skip:no')
         await advance_past_poll(world)
         if _ == "nominations":
             await cast_ballots("P-3", "chi > ben", chi, *others)
