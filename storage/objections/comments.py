@@ -10,7 +10,6 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 
-from bot.domain.polls.methods import VotingMethod
 from bot.ids import ParticipantNumber, PersonId
 from storage.audit import make_personal_text_expression
 from storage.db.session import Session
@@ -28,7 +27,7 @@ from storage.objections.objections import (
     update_objections,
 )
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus
+from storage.polls.states import PollCategory, PollStatus
 
 
 class CommentCounts(NamedTuple):
@@ -95,7 +94,7 @@ _HAS_UNANSWERED = sa.exists().where(
 )
 _RUNNING = select(Poll.id).where(
     Poll.group_id == _GROUP_ID,
-    Poll.method == VotingMethod.COMMENTS,
+    Poll.category == PollCategory.COMMENT_PERIOD,
     (col(Poll.state) == "open") | ((col(Poll.state) == "closed") & _HAS_UNANSWERED),
 )
 _COUNTS_FOR_GROUP = _COUNTS.where(col(Objection.group_id) == _GROUP_ID, col(Objection.poll_id).in_(_RUNNING))
@@ -200,7 +199,7 @@ _UNANSWERED_POLLS = (
     sa.select(*_POLL_COLUMNS, func.count())
     .join(Objection, col(Objection.poll_id) == Poll.id)
     .where(
-        col(Poll.method) == VotingMethod.COMMENTS,
+        col(Poll.category) == PollCategory.COMMENT_PERIOD,
         col(Poll.state) != PollStatus.CANCELLED,
         _IS_COMMENT,
         AWAITS_RESPONSE_CONDITION,

@@ -7,14 +7,14 @@ import sqlalchemy as sa
 from sqlalchemy import orm
 from sqlmodel import col, func, select
 
-from bot.domain.polls.methods import ANSWER, VotingMethod
+from bot.domain.polls.methods import ANSWER
 from storage.audit import AuditEntry
 from storage.audit_kinds import PollAudit
 from storage.db.base import make_short_id_expression
 from storage.db.session import Session
 from storage.polls.ballots import Ballot
-from storage.polls.polls import Poll
-from storage.polls.states import PollStatus
+from storage.polls.polls import IS_CHECK_IN_OR_QUESTION, Poll
+from storage.polls.states import PollCategory, PollStatus
 
 
 class PollRevisions(NamedTuple):
@@ -25,7 +25,7 @@ class PollRevisions(NamedTuple):
     changed_at: datetime
 
 
-_IS_PROPOSAL = ~col(Poll.is_check_in)
+_IS_PROPOSAL = ~IS_CHECK_IN_OR_QUESTION
 
 
 _ENDED = (
@@ -49,7 +49,10 @@ def find_latest_answered(session: Session, group_id: int, since: datetime, until
         col(Ballot.cast_at) <= until,
     )
     query = select(Poll).where(
-        Poll.group_id == group_id, Poll.method == VotingMethod.ANSWERS, Poll.state != PollStatus.CANCELLED, has_answer
+        Poll.group_id == group_id,
+        Poll.category == PollCategory.QUESTION,
+        Poll.state != PollStatus.CANCELLED,
+        has_answer,
     )
     return session.exec(query.order_by(col(Poll.opens_at).desc(), col(Poll.number).desc()).limit(1)).first()
 

@@ -3,6 +3,27 @@
 from enum import StrEnum
 
 
+class PollCategory(StrEnum):
+    """What a poll is. It is fixed when the poll is posted. The views are in `commands/polls/views`."""
+
+    VOTE = "vote"
+    """Members vote, seek consensus or find a time. Views: `card`, and `consensus` for the consensus methods."""
+    CHECK_IN = "check_in"
+    """A recurring poll that decides nothing, such as "Who is coming this week?". Views: `card`."""
+    QUESTION = "question"
+    """Members answer in their own words, once or on a schedule. It decides nothing. Views: `answers`."""
+    RECORD = "record"
+    """An `Agreement` made elsewhere, such as in a call, which members can dispute. Views: `records`."""
+    COMMENT_PERIOD = "comment_period"
+    """The public comments on a text. It has no voter roll and no ballots. Views: `public_calls`."""
+    NOMINATIONS = "nominations"
+    """The call for candidates that begins an election. It has no voter roll and no ballots. Views: `elections`."""
+
+
+CHECK_INS_AND_QUESTIONS = (PollCategory.CHECK_IN, PollCategory.QUESTION)
+"""The categories that only ask members how things stand."""
+
+
 class PollStatus(StrEnum):
     """The status of a poll."""
 

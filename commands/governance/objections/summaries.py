@@ -19,7 +19,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
     unanswered = (
         objection
         for objection in objections.list_unanswered(context.tx, context.group.id)
-        if not objection.poll.is_check_in
+        if not objection.poll.is_check_in_or_question
     )
     for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
         first, *others = poll_objections
@@ -56,7 +56,7 @@ def make_objection_minutes_line_hook(
         objection = objections.find_by_number(tx, group_id, parse_short_id_number(short_id, "o"))
         return (
             MinutesLine(format_line(objection), objection.poll.short_id)
-            if objection and not objection.poll.is_check_in
+            if objection and not objection.poll.is_check_in_or_question
             else None
         )
 

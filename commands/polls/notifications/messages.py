@@ -47,7 +47,7 @@ def render_poll_card(context: MessageContext[UnitOfWork]) -> MessageContent | No
 def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: GroupProfile) -> MessageContent | None:
     details = build_poll_details(context.tx, poll, group)
     if details.is_posting_undone or (
-        poll.is_check_in
+        poll.is_check_in_or_question
         and details.has_ended
         and not details.latest_answers
         and poll_series.find_next_poll_key(context.tx, poll.id)
@@ -89,7 +89,7 @@ def _find_status_tone(details: PollDetails) -> Tone | None:
     """
     poll = details.poll
     outcome = details.outcome
-    if poll.is_check_in:
+    if poll.is_check_in_or_question:
         return None
     if outcome is None:
         return Tone.OPEN
@@ -106,7 +106,7 @@ def _get_card_thread(context: MessageContext[UnitOfWork], poll: Poll) -> str:
     origin = poll.posting.thread_address
     if origin is not None and origin.without_thread == context.address:
         return origin.thread
-    return context.tx.get_pinned_card_thread_id(context.address) if poll.is_check_in else ""
+    return context.tx.get_pinned_card_thread_id(context.address) if poll.is_check_in_or_question else ""
 
 
 def render_result_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:

@@ -73,7 +73,7 @@ class RollReach:
 
 def find_roll_reach(tx: UnitOfWork, poll: Poll, now: datetime) -> RollReach | None:
     """Read whom a poll has not reached, or return None if it is not of a kind that is sent to its voters."""
-    if is_informal(poll) or poll.is_check_in or poll.is_open_call:
+    if is_informal(poll) or poll.is_check_in_or_question or poll.is_open_call:
         return None
     voters = participation.list_roll_contacts(tx, poll, now)
     doubtful_ids = [voter.person_id for voter in voters if voter.is_in_doubt]

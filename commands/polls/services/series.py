@@ -121,7 +121,7 @@ def _continue_interrupted_series(ctx: Context) -> None:
 
 def _restore_duration(poll: Poll, recurrence: PollRecurrence) -> Poll:
     """Return a copy with the usual duration, if the next occurrence of the old rule cut this check-in short."""
-    if not poll.is_check_in or poll.closes_at != recurrence.series.find_next_by_rule(
+    if not poll.is_check_in_or_question or poll.closes_at != recurrence.series.find_next_by_rule(
         poll.opens_at, recurrence.timezone
     ):
         return poll

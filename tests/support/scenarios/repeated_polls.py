@@ -42,8 +42,7 @@ _COLUMNS = (
     "rules",
     "visibility",
     "is_binding",
-    "is_check_in",
-    "publishes_responses_together",
+    "category",
 )
 
 
