@@ -2,35 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
 from typing import TypeGuard
 
 from bot.domain.members import MemberAccess, Role
 from bot.errors import permission_denied_error
 from bot.i18n import Code, Text
-from bot.ids import ParticipantNumber, PersonId
+from bot.ids import PersonId
 from commands.common.context import Context
 from storage.decisions import standing
-from storage.decisions.appeals import AppealCase
 from storage.decisions.decisions import Decision
 from storage.session import UnitOfWork
-
-
-def list_parties(
-    decision: Decision, cases: Sequence[AppealCase], supporters: Iterable[tuple[int, ParticipantNumber]]
-) -> frozenset[ParticipantNumber]:
-    """List who determined an outcome, contested it, supported an appeal or responded to a challenge.
-
-    `supporters` are pairs of a case id and a participant number, and may include those of other decisions.
-    """
-    case_ids = {case.id for case in cases}
-    numbers = {
-        decision.declarer_number,
-        *(case.appellant_number for case in cases),
-        *(case.responder_number for case in cases if not case.level),
-        *(number for case_id, number in supporters if case_id in case_ids),
-    }
-    return frozenset(number for number in numbers if number is not None)
 
 
 def is_voting_member(membership: MemberAccess | None) -> TypeGuard[MemberAccess]:

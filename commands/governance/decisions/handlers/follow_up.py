@@ -14,8 +14,8 @@ from commands.governance.decisions.commands import (
     SupersedeDecision,
 )
 from commands.governance.decisions.selectors.entities import has_own_minority_view
-from commands.governance.decisions.services import reviewing
-from commands.governance.decisions.services.reviewing import DeletedMinorityView
+from commands.governance.decisions.services import minority_views, superseding
+from commands.governance.decisions.services.minority_views import DeletedMinorityView
 from storage.decisions.decisions import Decision
 
 router = CommandRouter(Decision)
@@ -24,13 +24,13 @@ router = CommandRouter(Decision)
 @router.command(guards={"decision": permissions.require_in_force})
 def add_minority_view(ctx: Context, command: AddMinorityView) -> Reply:
     """Record the caller's minority view on a decision, replacing their previous one."""
-    reviewing.set_minority_view(ctx, command.decision, command.text)
+    minority_views.set_minority_view(ctx, command.decision, command.text)
     return Reply.from_text(Text("Your minority view has been recorded."))
 
 
 def undo_delete_minority_view(ctx: Context, saved: DeletedMinorityView) -> Reply:
     """Restore the caller's minority view, unless they have added another since."""
-    reviewing.restore_minority_view(ctx, saved)
+    minority_views.restore_minority_view(ctx, saved)
     return Reply.from_text(Text("Your minority view is visible again."))
 
 
@@ -38,7 +38,7 @@ def undo_delete_minority_view(ctx: Context, saved: DeletedMinorityView) -> Reply
 def delete_minority_view(ctx: Context, command: DeleteMinorityView) -> Reply:
     """Delete the caller's minority view. It records dissent, so nobody else can remove it."""
     decision = command.decision
-    saved = reviewing.remove_minority_view(ctx, decision)
+    saved = minority_views.remove_minority_view(ctx, decision)
     undo = make_undo_buttons(ctx, DeleteMinorityView, saved)
     subject = Text("Your minority view on “{question}”", question=decision.poll.question)
     return Reply(render_undoable_change(Text("Deleted:"), subject, buttons=undo))
@@ -52,7 +52,7 @@ def supersede_decision(ctx: Context, command: SupersedeDecision) -> Reply:
     """Replace a decision with a later one."""
     decision = command.decision
     later = command.by
-    reviewing.mark_superseded(ctx, decision, later)
+    superseding.mark_superseded(ctx, decision, later)
     return Reply.from_text(
         Text("“{earlier}” has been superseded by “{later}”.", later=later.poll.question, earlier=decision.poll.question)
     )

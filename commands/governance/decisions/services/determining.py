@@ -21,7 +21,7 @@ from commands.governance.decisions.selectors.designations import (
     list_consensus_designations,
     parse_outcome,
 )
-from commands.governance.decisions.services.reviewing import mark_superseded
+from commands.governance.decisions.services.superseding import mark_superseded
 from commands.polls.domain.consensus_levels import is_adopting_designation
 from commands.polls.selectors import determination
 from commands.polls.selectors.charter_limits import get_poll_policy

@@ -1,1 +1,1 @@
-"""Tests of charters, participation policies and the glossary."""
+"""Tests of charters."""

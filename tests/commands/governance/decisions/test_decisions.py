@@ -33,7 +33,7 @@ async def test_passed_poll_becomes_a_decision_immediately(world: World) -> None:
         await actor.send("/vote P-1 yes")
     await world.advance(days=7)
     assert "D-1 Adopt? Passed by vote" in (await ben.send("/decision list")).text
-    assert "This poll was decided" in (await determine_outcome(ana, "consensus", expect="refusal")).text
+    assert "nobody determines its outcome" in (await determine_outcome(ana, "consensus", expect="refusal")).text
     assert (await ben.send('/decision minority P-1 "Too soon"')).text == "Your minority view has been recorded."
     shown = (await ben.send("/decision show D-1")).text
     assert "Minority view from ben: Too soon" in shown

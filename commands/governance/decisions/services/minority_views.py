@@ -1,46 +1,17 @@
-"""Superseding a decision, and recording minority views."""
+"""Adding, deleting and restoring minority views."""
 
 from __future__ import annotations
 
-from bot.errors import CommandError, invalid_argument_error, require_change
+from bot.errors import CommandError, require_change
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.decisions.selectors.entities import get_decision
-from commands.polls.domain.records import is_vote
-from commands.polls.selectors.outcome import get_outcome
-from commands.polls.services.closing.announcing import announce_changed_outcome
 from storage import audit
 from storage.audit_kinds import DecisionAudit
 from storage.decisions import appeals
-from storage.decisions.decisions import Decision, DecisionStatus
-from storage.engine import outbox
-
-
-def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:
-    """Mark a decision as superseded by a later, adopted decision, and announce that."""
-    if later.number <= decision.number:
-        raise invalid_argument_error("by", Text("A decision can only be superseded by a later one."))
-    if not get_outcome(ctx.tx, later.poll).is_adopted:
-        raise invalid_argument_error(
-            "by",
-            Text(
-                "{decision} was not adopted, so it cannot supersede another decision.",
-                decision=later.short_id,
-            ),
-        )
-    if is_vote(decision.poll) and not is_vote(later.poll):
-        text = Text(
-            "{decision} was decided by vote, so only another vote can supersede it.", decision=decision.short_id
-        )
-        raise invalid_argument_error("by", text)
-    seq = audit.log_event(ctx, DecisionAudit.SUPERSEDED, decision, {"by": later.short_id})
-    decision.mark_changed(seq, ctx.now)
-    decision.state = DecisionStatus.SUPERSEDED
-    decision.replaced_by_id = later.id
-    announce_changed_outcome(ctx, decision.poll)
-    outbox.refresh_cards(ctx.tx, "poll card", decision.poll.key)
+from storage.decisions.decisions import Decision
 
 
 def set_minority_view(ctx: Context, decision: Decision, text: str) -> None:
