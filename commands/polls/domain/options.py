@@ -293,11 +293,6 @@ def list_custom_options(options: tuple[str, ...]) -> tuple[str, ...]:
     return options
 
 
-def means_yes(option: str) -> bool:
-    """Return whether an option is a word for "yes"."""
-    return normalize_label(split_marker(option)[1]) in _YES_NO_KEYWORDS["yes"]
-
-
 def is_yes_no_options(options: tuple[str, ...]) -> bool:
     """Return whether the options are just yes and no, with or without abstain."""
     labels = {normalize_label(split_marker(option)[1]) for option in options if not means_abstention(option)}

@@ -114,11 +114,6 @@ async def test_consent_charter_cannot_be_made_secret(world: World) -> None:
     ) in collapse_spaces(response.text)
 
 
-# Majority ratios, as in Debian
-
-VOTER_NAMES = "ana ben bob cleo cid dan dora eva"
-
-
 async def test_poll_that_could_never_pass_is_not_opened(world: World) -> None:
     actors = map_by_name(
         await create_group(world, members=TEN_MEMBERS, charter='roberts-majority overrides:"min_votes_for=11"')
