@@ -175,7 +175,7 @@ async def test_discord_record_is_corrected_and_becomes_a_decision(discord: Simul
         await ana.run_line("agreed"), decision="Rent the hall", present=f"{ana.actor.id}|{ben.actor.id}"
     )
     details = await ana.click("Details", discord.get_message("2 of 2 present"))
-    await ana.submit_modal(await ana.select_options("Edit record", on=details.data), question="Rent a room")
+    await ana.submit_modal(await ana.select_options("Edit", on=details.data), question="Rent a room")
     await discord.advance(days=4)
 
     assert "Rent a room. Agreed on" in (await ben.run_command("decision list")).text

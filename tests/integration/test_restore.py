@@ -53,8 +53,8 @@ async def test_poll_that_closed_after_the_backup_resumes_and_its_voters_are_told
 
         result = await restore_from_backup(world, backup)
 
-        assert tea.list_messages("#main", "Please check your vote in 1 open poll. Any result already announced")
-        loss = "cast or changed between Tue 1 Dec, 09:00 and Fri 4 Dec, 10:00. Please check your vote."
+        assert tea.list_messages("#main", "Please check your response in 1 open poll. Any result already announced")
+        loss = "given or changed between Tue 1 Dec, 09:00 and Fri 4 Dec, 10:00. Please check yours."
         assert any(loss in post and read_turnout(post) == (4, 5) for post in result.posts)
         assert "A server failure erased" in await fetch_page_as(ben, "/tea/P-1")
         assert "until Wed 9 Dec, 10:00 to check" in (await ana.send("/poll close P-1", expect="refusal")).text
@@ -98,7 +98,7 @@ async def test_restore_keeps_named_votes_but_restarts_a_secret_ballot(world: Wor
     await ben.send("/vote P-2 no")
     await restore_from_backup(world, create_backup(world))
     inbox = (await ben.send("/inbox")).text
-    assert (inbox.count("Please check your vote."), inbox.lower().count("please vote again.")) == (2, 1)
+    assert (inbox.count("Please check yours."), inbox.lower().count("please vote again.")) == (2, 1)
     await world.advance(days=2)
     await ben.send("/vote P-3 Bob")
     await world.advance(days=2)
@@ -120,7 +120,7 @@ async def test_comment_period_letter_and_nominations_resume_and_members_are_told
 
     result = await restore_from_backup(world, backup)
 
-    loss = "erased any submissions and withdrawals between Tue 8 Dec, 09:00 and Wed 16 Dec, 09:00."
+    loss = "erased any responses given or changed between Tue 8 Dec, 09:00 and Wed 16 Dec, 09:00."
     assert " ".join(result.list_dms("ben")).count(f"Closes Mon 21 Dec, 09:00. A server failure {loss}") == 3
     assert "check your vote" not in " ".join(result.posts)
     for short_id in ("P-1", "P-2", "P-3"):
@@ -207,7 +207,7 @@ async def test_postgresql_dump_is_restored(databases: DatabasePool) -> None:
     new = World(url)
     new.simulation.clock.advance_to(clock.now())
     await new.simulation.open()
-    assert "Please check your vote in 1 open poll" in " ".join((await new.advance(seconds=0)).posts)
+    assert "Please check your response in 1 open poll" in " ".join((await new.advance(seconds=0)).posts)
     for name in ("ana", "ben"):
         await new.get_actor(name).send("/vote P-1 no")
     assert "Rejected" in " ".join((await new.advance(days=4)).posts)

@@ -228,7 +228,7 @@ async def test_the_only_poll_is_cancelled_only_after_it_is_picked(world: World) 
     await ana.send('/poll "Shall we meet?" friday')
     assert "Which poll do you mean?" in (await ana.send("/poll cancel", expect="refusal")).text
     assert not await list_audit_facts(world, "poll.cancelled")
-    await ana.click("P-1 Shall we meet? (open, you have not voted)")
+    await ana.click("P-1 Shall we meet? (open, you have not responded)")
     assert await list_audit_facts(world, "poll.cancelled")
 
 
@@ -277,7 +277,7 @@ async def test_vote_without_an_id_asks_which_of_several_polls(world: World) -> N
     await ana.send('/poll "Shall we meet?" friday')
     await ana.send('/poll "Shall we eat?" friday')
     assert "Which poll do you mean?" in (await ana.send("/vote yes", expect="refusal")).text
-    assert "You voted Yes" in (await ana.click("P-1 Shall we meet? (open, you have not voted)")).text
+    assert "You voted Yes" in (await ana.click("P-1 Shall we meet? (open, you have not responded)")).text
 
 
 @pytest.mark.parametrize(

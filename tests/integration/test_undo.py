@@ -53,7 +53,7 @@ async def test_undo_in_a_direct_message_reverts_the_last_command_in_any_group(wo
         (
             '/poll "Green tea?" friday',
             ("ben", "/vote P-1 yes"),
-            "This cannot be undone, because someone has already voted in the poll.\n[1] Cancel poll",
+            "This cannot be undone, because someone has already responded.\n[1] Cancel poll",
         ),
         (
             '/rotation create "facilitator" "every monday" pool:@ben',

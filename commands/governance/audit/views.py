@@ -161,8 +161,8 @@ def render_restore_notice(since: datetime, poll_count: int, *, has_paused: bool)
     if not poll_count:
         return (loss, *revoked)
     request = Plural(
-        "Please check your vote in {n} open poll. Any result already announced for it no longer stands.",
-        "Please check your votes in {n} open polls. Any results already announced for them no longer stand.",
+        "Please check your response in {n} open poll. Any result already announced for it no longer stands.",
+        "Please check your responses in {n} open polls. Any results already announced for them no longer stand.",
         n=poll_count,
     )
     return (loss, Paragraph(request), *revoked, ButtonRow((button_for(Text("My inbox"), ShowInbox),)))

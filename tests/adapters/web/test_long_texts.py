@@ -20,7 +20,7 @@ async def test_longest_proposal_is_edited_through_the_link_in_the_chat_form(site
     ana = await create_web_group(site, is_public=False)
     await ana.send('/poll "Adopt?"')
     await ana.send("/poll P-1")
-    await ana.click("Edit question", expect="prompt")
+    await ana.click("Edit", expect="prompt")
     form = site.world.last_response
     assert isinstance(form, Form)
     field = form.find_field("text")

@@ -102,10 +102,10 @@ async def test_those_who_need_only_confirm_are_listed_apart(site: Site) -> None:
     await ana.send('/poll edit P-1 text:"Reviews take 90 days." confirmed:yes')
     client = await sign_in_as(site, "ana")
 
-    text = (await client.click("Remind them", await client.get("/~1/P-1"))).visible_text
+    text = (await client.click("Send reminder", await client.get("/~1/P-1"))).visible_text
 
     assert "will be reminded by" in text
-    assert "2 have not voted Reminder requested" in text
+    assert "2 have not responded Reminder requested" in text
     assert "Civil society cleo" in text
     assert "1 needs to confirm their vote Government ben" in text
     assert "1 needs to confirm their vote.\nGovernment: ben" in (await ana.send("/poll P-1")).text
@@ -171,7 +171,7 @@ async def test_edited_secret_ballot_counts_its_awaited_voters_without_names(site
 
     text = (await (await sign_in_as(site, "ana")).get("/~1/P-1")).visible_text
 
-    assert "3 have not voted on the current text" in text
+    assert "3 have not responded to the current text" in text
     assert "ben" not in text.split()
 
 

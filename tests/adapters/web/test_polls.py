@@ -265,7 +265,7 @@ async def test_page_names_non_voters(site: Site, amina: WebClient) -> None:
     ana = site.world.get_actor("ana")
     await ana.send('/charter propose consent overrides:"visibility=open" confirmed:yes')
     await ana.send('/poll open "Adopt the draft?"')
-    assert re.search(r"Remind them\W*Government\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
+    assert re.search(r"Send reminder\W*Government\W*ana", await fetch_page_as(ana, "/harmattan/P-1"))
 
 
 @pytest.mark.parametrize("is_live", [True, False])

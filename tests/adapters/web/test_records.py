@@ -20,7 +20,7 @@ async def test_record_is_posted_and_edited_in_the_browser(site: Site) -> None:
     assert "Your vote" not in page.visible_text
     form = await amina.click("Record another", page)
     page = await amina.click("Record decision", form, **{"f-decision": "Buy a piano", "f-present": "all"})
-    page = await amina.click("Save", await amina.click("Edit record", page), **{"f-present": "ana"})
+    page = await amina.click("Save", await amina.click("Edit", page), **{"f-present": "ana"})
     assert "1 of 2 present" in page.visible_text
     visitor = site.make_client()
     assert "as recorded by Amina Diallo" in (await visitor.get("/harmattan/decisions")).visible_text

@@ -10,7 +10,7 @@ from tests.support.harness import Actor, World
 from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.twelve_members import DRAFT, click_vote_buttons
 
-MANAGE_OPTIONS = "Edit question; Change deadline; Close now; Remind voters; Cancel poll"
+MANAGE_OPTIONS = "Edit; Change deadline; Close now; Send reminder; Cancel poll"
 
 
 async def test_open_poll_details_match_approved_view(
@@ -41,7 +41,7 @@ async def test_manage_menu_is_shown_only_to_the_proposer_and_facilitators(
         assert (menu in render_notation(world.last_response)) is is_shown
     await click_vote_buttons(people, *["Yes"] * 12)
     await ana.send("/poll P-1")
-    assert f"[[Manage poll|{MANAGE_OPTIONS.replace('Remind voters; ', '')}]]" in render_notation(world.last_response)
+    assert f"[[Manage poll|{MANAGE_OPTIONS.replace('Send reminder; ', '')}]]" in render_notation(world.last_response)
 
 
 @pytest.mark.all_modules

@@ -70,7 +70,11 @@ async def test_proposal_is_brief_from_posting_to_result(
 
     await world.advance(days=5)
     last_call = await world.advance(days=2)
-    seen += [format_view(world.get_message("has not voted.")), *last_call.list_dms("finn"), *last_call.list_dms("ana")]
+    seen += [
+        format_view(world.get_message("has not responded.")),
+        *last_call.list_dms("finn"),
+        *last_call.list_dms("ana"),
+    ]
     seen += (await world.advance(days=3)).list_dms("ana")
     seen += (format_view(world.get_message(text)) for text in ("Extended once.", "4 to 1"))
     assert "\n\n".join(seen) == snapshot

@@ -187,7 +187,7 @@ async def test_poll_that_a_chair_determines_gets_downtime_back(world: World) -> 
 async def test_scheduled_poll_is_posted_and_gets_its_roll_at_opening(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     response = await ana.send('/poll open "Adopt?" opens:"in 2 days"')
-    assert "Voting opens Thu 3 Dec, 09:00" in response.text
+    assert "Opens Thu 3 Dec, 09:00" in response.text
     assert not response.posts
     assert (await ben.send("/poll vote P-1 yes", expect="refusal")).error_code is ErrorCode.CONFLICT
     eve = world.get_actor("eve")

@@ -154,7 +154,7 @@ async def test_corrected_record_restarts_its_period_and_becomes_final(world: Wor
     await ana.send(f"{HALL} present:all")
     await cleo.send('/object P-1 "We agreed only to ask for a price"')
     await world.advance(days=2)
-    await ana.click("Edit record", expect="prompt")
+    await ana.click("Edit", expect="prompt")
     assert isinstance(world.last_response, Form)
     await ana.submit_form(world.last_response, question="Ask for a price", present="ana, cleo, dan")
     await cleo.send("/objection resolve O-1")

@@ -16,7 +16,7 @@ from tests.support.scenarios.poll_group import list_audit_kinds
 async def test_poll_recurs_weekly_until_stopped(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     response = await ana.send('/poll "Are you well?" every:monday')
-    assert "Voting opens Mon 7 Dec, 09:00" in response.text
+    assert "Opens Mon 7 Dec, 09:00" in response.text
     assert "Repeats every Monday at 09:00." in response.text
     assert not response.posts
     first = await world.advance(days=7)

@@ -40,7 +40,7 @@ async def test_option_keeps_its_end_when_typed_and_edited(world: World, typed: s
     ana, *_ = await create_group(world, timezone="UTC")
     await ana.send(f'/poll "When?" options:"{typed} | 2027-09-01" method:availability')
     await ana.send("/poll show P-1")
-    await ana.click("Edit question", expect="prompt")
+    await ana.click("Edit", expect="prompt")
     form = world.last_response
     assert isinstance(form, Form)
     options = next(field.value for field in form.fields if field.name == "options")

@@ -59,7 +59,7 @@ async def test_polls_are_listed_newest_first_and_can_be_filtered(world: World) -
     lines = (await ben.send("/poll list")).text.splitlines()
     prefixes = ["Fourth? Cancelled", "Third? Opens", "Second? Closes", "First? No result"]
     assert [line.startswith(prefix) for line, prefix in zip(lines[1:5], prefixes, strict=True)] == [True] * 4
-    assert "You have voted." in lines[3]
+    assert "You have responded." in lines[3]
     assert "First" not in (await ben.send("/poll list open")).text
     assert "Second" not in (await ben.send("/poll list search:first")).text
     assert "No matching polls were found in Tea." in (await ben.send("/poll list search:coffee")).text
@@ -96,12 +96,12 @@ async def test_proposer_is_offered_to_close_when_everyone_has_voted(world: World
     ana, ben, *others = await create_group(world)
     await ana.send('/poll open "Adopt?"')
     for actor in (ana, ben, *others):
-        assert "Everyone has voted" not in (await ana.send("/inbox")).text
+        assert "Everyone has responded" not in (await ana.send("/inbox")).text
         await actor.send("/poll vote P-1 yes")
-    assert "Adopt?\nEveryone has voted" in (await ana.send("/inbox")).text
+    assert "Adopt?\nEveryone has responded" in (await ana.send("/inbox")).text
     response = await world.advance(days=1)
-    assert any("Adopt?\nEveryone has voted" in message for message in response.list_dms("ana")), "and is told so"
-    assert "Everyone has voted" not in (await ben.send("/inbox")).text
+    assert any("Adopt?\nEveryone has responded" in message for message in response.list_dms("ana")), "and is told so"
+    assert "Everyone has responded" not in (await ben.send("/inbox")).text
     prompt = await ana.click("Close now", expect="refusal")
     assert "Close this poll now? No further responses will be accepted." in prompt.text
     closed = await ana.click("Close poll")

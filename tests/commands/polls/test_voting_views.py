@@ -192,7 +192,7 @@ async def test_vote_can_be_retracted(twelve_members: list[Actor]) -> None:
     retracted = await ben.click("Withdraw vote")
     assert retracted.text.startswith("Your vote has been withdrawn. You can vote again until")
     assert read_turnout(retracted.get_post()) == (0, 12)
-    assert (await ben.send("/vote P-1 none", expect="refusal")).text == "You have not voted in this poll yet."
+    assert (await ben.send("/vote P-1 none", expect="refusal")).text == "You have not responded yet."
 
 
 async def test_stale_button_shows_the_edited_question(world: World, twelve_members: list[Actor]) -> None:

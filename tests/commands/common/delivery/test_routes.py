@@ -173,7 +173,7 @@ async def test_removing_an_option_mentions_nobody_and_says_so(tea: ChatAndEmailW
     await tea.send("ana", '/poll open "Where?" Accra, Bern, Cusco binding:no closes:"8 december 12:00"')
     await tea.send("ben", "/vote P-1 Bern")
     await tea.world.advance(days=1, hours=1)
-    assert "only if you remind voters" in (await tea.send("ana", "/poll remove P-1 Bern")).text
+    assert "only if you send a reminder" in (await tea.send("ana", "/poll remove P-1 Bern")).text
     await tea.world.advance(days=2)
     assert list_lines(tea, "Where?") == []
 

@@ -55,7 +55,7 @@ async def test_linked_accounts_share_one_ballot(world: World) -> None:
     await other.send("/poll vote P-3 agree")
     assert "Withdrawn." in (await ana.send("/objection show O-1")).text
     await other.send("/poll vote P-1 none")
-    assert "You have not voted" in (await ben.send("/poll vote P-1 none", expect="refusal")).text
+    assert "You have not responded" in (await ben.send("/poll vote P-1 none", expect="refusal")).text
     await ben.send('/poll recuse P-1 "Friend" confirmed:yes')
     assert "You have recused yourself from" in (await other.send("/poll vote P-1 yes", expect="refusal")).text
 

@@ -36,7 +36,7 @@ async def test_home_and_group_show_have_the_same_overview_for_members_only(world
     assert (home[0], home[-1]) == ("[+New poll] [Add action item] [Remind me]", "[Settings] [Help]")
     await ben.send("/group show")
     assert render_notation(world.last_response)[2:-1] == home[home.index("# Tea") + 1 : -1]
-    assert "You voted. Closes" in " ".join(home)
+    assert "You responded. Closes" in " ".join(home)
     assert "You voted" not in (await ana.send("/group show")).text
     assert " ".join(render_notation(await open_home(ana))).count("Coffee?") == 1
     await ana.send("/member role @cleo observer")
