@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "0012"
+revision = "0013"
 down_revision = None
 branch_labels = None
 depends_on = None
@@ -29,11 +29,6 @@ def upgrade() -> None:
     with op.batch_alter_table("api_token", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_api_token_account"), ["account"], unique=False)
 
-    op.create_table(
-        "delegation",
-        sa.Column("account", sa.String(), nullable=False),
-        sa.PrimaryKeyConstraint("account", name=op.f("pk_delegation")),
-    )
     op.create_table(
         "draft",
         sa.Column("key", sa.String(), nullable=False),
@@ -91,10 +86,6 @@ def upgrade() -> None:
         sa.Column("name", sa.String(), nullable=False),
         sa.Column("normalized_name", sa.String(), nullable=False),
         sa.Column("description", sa.String(), nullable=False),
-        sa.Column("terms", sa.String(), nullable=False),
-        sa.Column("proposal_question", sa.String(), nullable=False),
-        sa.Column("member_question", sa.String(), nullable=False),
-        sa.Column("named_questions", sa.Text(), nullable=False),
         sa.Column("slug", sa.String(), nullable=False),
         sa.Column("public_from", sa.DateTime(timezone=True), nullable=True),
         sa.Column(
@@ -822,6 +813,19 @@ def upgrade() -> None:
         sa.UniqueConstraint("key", name=op.f("uq_glossary_entry_key")),
     )
     op.create_table(
+        "interest_statement",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("author_number", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["group_id", "author_number"],
+            ["participant.group_id", "participant.number"],
+            name=op.f("fk_interest_statement_group_id_author_number_participant"),
+        ),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_interest_statement_group_id_group")),
+        sa.PrimaryKeyConstraint("group_id", "author_number", name=op.f("pk_interest_statement")),
+    )
+    op.create_table(
         "liaison_request",
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("key", sa.String(), nullable=False),
@@ -1187,6 +1191,21 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("proposer_number", sa.Integer(), nullable=False),
+        sa.Column(
+            "category",
+            sa.Enum(
+                "vote",
+                "check_in",
+                "question",
+                "record",
+                "comment_period",
+                "nominations",
+                name="pollcategory",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
         sa.Column("question", sa.String(), nullable=False),
         sa.Column("options", sa.Text(), nullable=False),
         sa.Column("text", sa.String(), nullable=False),
@@ -1205,18 +1224,11 @@ def upgrade() -> None:
                 "vote",
                 "choice",
                 "approval",
-                "consensus",
                 "consent",
-                "gradients",
-                "fist",
-                "lazy-consensus",
                 "call-for-consensus",
                 "rough-consensus",
-                "hum",
                 "ranked",
                 "score",
-                "dots",
-                "houses",
                 "availability",
                 "answers",
                 "comments",
@@ -1233,13 +1245,7 @@ def upgrade() -> None:
             sa.Enum("open", "after", "secret", name="votevisibility", native_enum=False, length=None),
             nullable=False,
         ),
-        sa.Column(
-            "reason_policy",
-            sa.Enum("optional", "required", name="reasonpolicy", native_enum=False, length=None),
-            nullable=False,
-        ),
         sa.Column("is_binding", sa.Boolean(), nullable=False),
-        sa.Column("is_check_in", sa.Boolean(), nullable=False),
         sa.Column("roll_sizes", sa.Text(), nullable=False),
         sa.Column(
             "state",
@@ -1534,75 +1540,6 @@ def upgrade() -> None:
         batch_op.create_index("ix_decision_changed", ["group_id", "changed_at"], unique=False)
         batch_op.create_index("ix_decision_group_state", ["group_id", "state"], unique=False)
         batch_op.create_index(batch_op.f("ix_decision_replaced_by_id"), ["replaced_by_id"], unique=False)
-
-    op.create_table(
-        "disclosure",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("author_number", sa.Integer(), nullable=False),
-        sa.Column(
-            "question",
-            sa.Enum(
-                "impact",
-                "ai",
-                "jurisdiction",
-                "interest",
-                "capacity",
-                "contact",
-                "proposal",
-                name="disclosurequestion",
-                native_enum=False,
-                length=None,
-            ),
-            nullable=False,
-        ),
-        sa.Column("poll_id", sa.Integer(), nullable=True),
-        sa.Column("prompt", sa.String(), nullable=False),
-        sa.Column("jurisdiction", sa.String(), nullable=False),
-        sa.Column(
-            "choice",
-            sa.Enum(
-                "none",
-                "assisted",
-                "generated",
-                "compatible",
-                "conflicts",
-                "unknown",
-                "personal",
-                "organisation",
-                "instructed",
-                "not-stated",
-                "unchanged",
-                name="disclosurechoice",
-                native_enum=False,
-                length=None,
-            ),
-            nullable=True,
-        ),
-        sa.Column("text", sa.String(), nullable=False),
-        sa.Column("seq", sa.Integer(), nullable=True),
-        sa.Column("answered_at", sa.DateTime(timezone=True), nullable=True),
-        sa.Column("requested_at", sa.DateTime(timezone=True), nullable=True),
-        sa.ForeignKeyConstraint(
-            ["group_id", "author_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_disclosure_group_id_author_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_disclosure_group_id_group")),
-        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_disclosure_poll_id_poll")),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_disclosure")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("disclosure", schema=None) as batch_op:
-        batch_op.create_index("ix_disclosure_participant", ["group_id", "author_number", "question"], unique=False)
-        batch_op.create_index(batch_op.f("ix_disclosure_poll_id"), ["poll_id"], unique=False)
-        batch_op.create_index(
-            "ix_disclosure_requested",
-            ["group_id", "author_number", "requested_at"],
-            unique=False,
-            sqlite_where=sa.text("requested_at IS NOT NULL"),
-            postgresql_where=sa.text("requested_at IS NOT NULL"),
-        )
 
     op.create_table(
         "liaison_event",
@@ -2191,26 +2128,6 @@ def upgrade() -> None:
         sa.Column("reason", sa.String(), nullable=False),
         sa.Column("reason_salt", sa.String(), nullable=False),
         sa.Column("cast_at", sa.DateTime(timezone=True), nullable=False),
-        sa.Column(
-            "capacity",
-            sa.Enum(
-                "none",
-                "assisted",
-                "generated",
-                "compatible",
-                "conflicts",
-                "unknown",
-                "personal",
-                "organisation",
-                "instructed",
-                "not-stated",
-                "unchanged",
-                name="disclosurechoice",
-                native_enum=False,
-                length=None,
-            ),
-            nullable=True,
-        ),
         sa.Column("entered_by_number", sa.Integer(), nullable=True),
         sa.Column("changed_seq", sa.Integer(), nullable=True),
         sa.Column("is_inherited", sa.Boolean(), nullable=False),
