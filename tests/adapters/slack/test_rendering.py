@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 from typing import Any
+from zoneinfo import ZoneInfo
 
 import pytest
 
 from adapters.slack.markup import WORD_JOINER, SlackMarkup
-from adapters.slack.rendering import render_message
+from adapters.slack.rendering import format_mrkdwn, render_message
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import (
     Block,
@@ -24,7 +25,7 @@ from bot.blocks import (
 )
 from bot.contracts.interactions import UserLocale
 from bot.framework.payloads import decode_payload
-from bot.i18n import Code, LazyText, Text, verbatim_text
+from bot.i18n import Code, LazyText, ShortDay, Text, verbatim_text
 from bot.rendering.formatter import format_text
 from tests.adapters.slack import contract, limit_checks
 
@@ -75,7 +76,7 @@ def test_only_slack_channels_are_linked() -> None:
 
 def test_datetime_uses_slack_date_syntax() -> None:
     assert format_markup(Text("{time}", time=AT)) == (
-        "<!date^1796133600^{date_long_pretty}, {time}|Tuesday 1 December 2026, 15:00 in Paris>"
+        "<!date^1796133600^{date_long}, {time}|Tuesday 1 December 2026, 15:00 in Paris>"
     )
 
 
@@ -185,3 +186,11 @@ def test_link_buttons_are_kept_only_for_slack_messages() -> None:
         ButtonRow(tuple(make_link_button(Text("Discuss"), target) for target in targets)),
     )
     assert [button["url"] for button in row["elements"]] == ["https://slack.com/archives/C1/p1700000000000100"]
+
+
+@pytest.mark.parametrize("zone", ["Pacific/Niue", "Pacific/Honolulu", "Pacific/Auckland", "Pacific/Kiritimati"])
+def test_day_is_written_by_slack_and_is_the_same_in_the_readers_zone(zone: str) -> None:
+    day = ShortDay(datetime(2026, 12, 8, 20, 59, tzinfo=UTC), "Africa/Nairobi")
+    _, timestamp, style = format_mrkdwn(Text("{day}", day=day), UserLocale("en", zone)).split("^")
+    assert style.startswith("{date_long}|")
+    assert datetime.fromtimestamp(int(timestamp), ZoneInfo(zone)).day == 8
