@@ -11,7 +11,7 @@ from adapters.discord.page_ids import PageIds
 from adapters.discord.terminology import PLAIN_MARKUP, apply_discord_terminology
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale
-from bot.i18n import LazyText, ShortDateArg, ShortDay
+from bot.i18n import LazyText, ShortDateArg, ShortDay, TimeStyle
 from bot.rendering.formatter import (
     EmojiMarkup,
     format_badge_label,
@@ -28,6 +28,11 @@ _BACKTICKS = re.compile("`+")
 _URL = re.compile(r"https?://[^\s<>\[\]`*|\\]+[^\s<>\[\]`*|\\.,:;\"']")
 """What Discord treats as a link. Nothing inside it is escaped."""
 _LIST_NUMBER = re.compile(r"^(\s*[0-9]+)\.", re.MULTILINE)
+_TIME_FORMATS: Final = {
+    TimeStyle.FULL: "<t:{0}:F>",
+    TimeStyle.BRIEF: "<t:{0}:d> (<t:{0}:R>)",
+    TimeStyle.RELATIVE: "<t:{0}:R>",
+}
 
 
 class DiscordMarkup(EmojiMarkup):
@@ -113,7 +118,7 @@ class DiscordMarkup(EmojiMarkup):
             return PLAIN_MARKUP.render_short_date(date, locale)
         if date.ends_at:
             return f"<t:{int(date.instant.timestamp())}:F>–<t:{int(date.ends_at.timestamp())}:t>"
-        return f"<t:{int(date.instant.timestamp())}:F>"
+        return _TIME_FORMATS[date.style].format(int(date.instant.timestamp()))
 
 
 class NotificationMarkup(DiscordMarkup):

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from datetime import datetime, timedelta
+from enum import StrEnum
 from fractions import Fraction
 from types import MappingProxyType
 from typing import Any
@@ -71,6 +72,16 @@ class Link:
     """What replaces `content` where links cannot be shown."""
 
 
+class TimeStyle(StrEnum):
+    """How Discord shows a time. Its full form is long, and it keeps relative times current. Others ignore this."""
+
+    FULL = "full"
+    BRIEF = "brief"
+    """The day and how far off it is, which fits into any sentence: "08/12/2026 (in 7 days)"."""
+    RELATIVE = "relative"
+    """Only "in 7 days", which must not follow a preposition."""
+
+
 @frozen
 class ShortDateTime:
     """A date and time in short form, for use after "until": "Tue 8 Dec, 12:00"."""
@@ -78,6 +89,7 @@ class ShortDateTime:
     instant: datetime
     ends_at: datetime | None = None
     """The end of a period of at most a day: "Tue 8 Dec, 12:00–13:30"."""
+    style: TimeStyle = TimeStyle.FULL
 
 
 @frozen

@@ -81,13 +81,13 @@ CASES = {
     "heading": RenderCase(
         (Heading(Text("Where do we meet?")),),
         slack="header: Where do we meet?",
-        discord="text: ### Where do we meet?",
+        discord="text: ## Where do we meet?",
         console="Where do we meet?",
     ),
     "long heading": RenderCase(
         (Heading(verbatim_text(LONG_HEADING)),),
         slack=f"section: *{LONG_HEADING}*",
-        discord=f"text: ### {LONG_HEADING}",
+        discord=f"text: ## {LONG_HEADING}",
         console=LONG_HEADING,
     ),
     "bold words": RenderCase(
@@ -111,7 +111,7 @@ CASES = {
     "small print": RenderCase(
         (Heading(Text("Tea?")), Footnote(Text("Majority vote. Asked by {name}.", name="Ana"), "P-1")),
         slack="header: Tea?\ncontext: Majority vote. Asked by Ana. P-1",
-        discord="text: ### Tea?\ntext: -# Majority vote. Asked by Ana. P-1",
+        discord="text: ## Tea?\ntext: -# Majority vote. Asked by Ana. P-1",
         console="P-1  Tea?\nMajority vote. Asked by Ana.",
     ),
     "state": RenderCase(
@@ -225,9 +225,9 @@ CASES = {
                 )
             ),
         ),
-        slack="section: Closes <!date^1796731200^{date_long_pretty}, {time}|Tue 8 Dec, 12:00 UTC>,"
-        " until <!date^1796731200^{date_long_pretty}, {time}|Tue 8 Dec, 12:00 UTC>."
-        " Tuesday 8 December, on <!date^1796731200^{date_long_pretty}|Tue 8 Dec>.",
+        slack="section: Closes <!date^1796731200^{date_long}, {time}|Tue 8 Dec, 12:00 UTC>,"
+        " until <!date^1796731200^{date_long}, {time}|Tue 8 Dec, 12:00 UTC>."
+        " <!date^1796724000^{date_long}|Tue 8 Dec>, on <!date^1796724000^{date_long}|Tue 8 Dec>.",
         discord="text: Closes <t:1796731200:F>, until <t:1796731200:F>. Tue 8 Dec, on Tue 8 Dec.",
         console="Closes Tue 8 Dec, 12:00, until Tue 8 Dec, 12:00. Tue 8 Dec, on Tue 8 Dec.",
     ),

@@ -13,7 +13,7 @@ from bot.domain.polls.methods import ABSTAIN, ANSWER
 from bot.domain.polls.results import PollResult
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import SELECTED, button_for, select_for
-from bot.i18n import Bold, LazyText, Plural, ShortDateTime, ShortDay, Text, TextArg, join_and, to_text
+from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TextArg, join_and, to_text
 from bot.rendering.phrases import (
     format_name_or_placeholder,
     format_text_or_erased_placeholder,
@@ -136,7 +136,7 @@ def _render_footer(details: PollDetails) -> Footnote:
             total=details.eligible_count,
             n=abstained,
         )
-    status: LazyText = Text("Closes {closes}.", closes=ShortDateTime(poll.closes_at))
+    status: LazyText = labels.format_closing(poll)
     if poll.state == PollStatus.SCHEDULED:
         status = format_opening(poll)
     elif poll.ended_at:

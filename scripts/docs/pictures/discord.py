@@ -23,7 +23,7 @@ from scripts.docs.pictures.terminal import PICTURES_DIR, START_TIME, create_samp
 from tests.support.web.browser import Browser, run_chromium
 
 WIDTH = 640
-"""In pixels. At 600 or less, SimCord moves **Details** below the footer."""
+"""In pixels."""
 
 
 @asynccontextmanager

@@ -128,7 +128,7 @@ async def test_card_is_first_posted_as_notification_line(harness: GatewayHarness
     assert created["allowed_mentions"]["users"] == [700000000000000001]
     assert (edited["content"], edited["flags"]) == (None, 1 << 15)
     (message,) = harness.server.messages.values()
-    assert get_text(message) == "### Send the follow-up?\n<@700000000000000001> asked."
+    assert get_text(message) == "## Send the follow-up?\n<@700000000000000001> asked."
 
 
 async def test_silent_result_is_not_sent_as_reply(harness: GatewayHarness) -> None:

@@ -17,6 +17,7 @@ from discord import ComponentType
 from adapters.discord import rendering as discord_rendering
 from adapters.slack import pagination as slack_pages
 from bot.contracts.interactions import MessageContent
+from bot.i18n.catalog import format_relative_time
 from tests.adapters.discord.limit_checks import serialize_components
 
 Json = dict[str, Any]
@@ -30,6 +31,7 @@ body {font-family: "DejaVu Sans Condensed", "Noto Sans", sans-serif}
 .message > div {flex: 1; min-width: 0}
 .avatar {flex: 0 0 36px; height: 36px; line-height: 36px; text-align: center; color: #fff; background: #1d3557}
 .app {font-size: 10px; padding: 1px 4px; margin: 0 6px; border-radius: 3px; background: var(--button)}
+h2 {font-size: 20px; line-height: 26px}
 h3 {font-size: 17px; line-height: 22px}
 small {display: block; font-size: 12.5px; line-height: 17px; color: var(--grey)}
 header small {display: inline}
@@ -112,7 +114,7 @@ def _render_slack_block(block: Json, now: datetime) -> str:
 def format_slack_dates(text: str, now: datetime) -> str:
     """Write the date tokens in mrkdwn as Slack does for an American reader in UTC: "Monday, January 18th, 2:00 PM".
 
-    Slack's guide to formatting omits the year within six months of `now`, and has words for the nearest days.
+    Slack's guide to formatting omits the year within six months of `now`.
     """
 
     def format_date(match: re.Match[str]) -> str:
@@ -120,8 +122,8 @@ def format_slack_dates(text: str, now: datetime) -> str:
         days = (when.date() - now.date()).days
         suffix = {1: "st", 2: "nd", 3: "rd", 21: "st", 22: "nd", 23: "rd", 31: "st"}.get(when.day, "th")
         year = f", {when.year}" if abs(days) > 182 else ""
-        day = {-1: "yesterday", 0: "today", 1: "tomorrow"}.get(days, f"{when:%A, %B} {when.day}{suffix}{year}")
-        return match[2].format(date_long_pretty=day, time=f"{when:%I:%M %p}".lstrip("0"))
+        day = f"{when:%A, %B} {when.day}{suffix}{year}"
+        return match[2].format(date_long=day, time=f"{when:%I:%M %p}".lstrip("0"))
 
     return re.sub(r"<!date\^(\d+)\^([^|]*)\|[^>]*>", format_date, text)
 
@@ -164,9 +166,14 @@ def _render_discord_component(component: Json, now: datetime) -> str:
 def _render_markdown(line: str, now: datetime) -> str:
     def format_date(match: re.Match[str]) -> str:
         when = datetime.fromtimestamp(int(match[1]), UTC)
-        return {"F": f"{when:%A}, {when.day} {when:%B %Y %H:%M}", "t": f"{when:%H:%M}"}[match[2]]
+        return {
+            "F": f"{when:%A}, {when.day} {when:%B %Y %H:%M}",
+            "d": f"{when:%d/%m/%Y}",
+            "t": f"{when:%H:%M}",
+            "R": format_relative_time(when - now, "en"),
+        }[match[2]]
 
-    tag = {"###": "h3", "-#": "small"}.get(line.partition(" ")[0], "p")
+    tag = {"##": "h2", "###": "h3", "-#": "small"}.get(line.partition(" ")[0], "p")
     text = re.sub(r"<t:(\d+):(\w)>", format_date, line if tag == "p" else line.partition(" ")[2])
     text = re.sub(r"\[([^\]]*)\]\([^)]*\)|&lt;(@\w+)&gt;", r"<a>\1\2</a>", escape(text))
     text = re.sub(r"\\(.)", r"\1", re.sub(r"\*\*([^*]+)\*\*", r"<b>\1</b>", text))

@@ -6,6 +6,7 @@ import math
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import field, replace
+from functools import partial
 
 from bot.addresses import AccountRef
 from bot.blocks import Button, ButtonRow, ButtonStyle, Divider, Paragraph, Part, to_blocks
@@ -15,7 +16,7 @@ from bot.framework.calls import button_for
 from bot.framework.context import MessageContext
 from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem, Privacy, Rank
 from bot.frozen import frozen
-from bot.i18n import Bold, LazyText, Text, join_and, to_text
+from bot.i18n import Bold, LazyText, ShortDateTime, Text, TextArg, TimeStyle, join_and, map_text_args, to_text
 from bot.rendering.phrases import join_lines
 from bot.rendering.reply_json import serialize_text
 from commands.common.delivery import mentions
@@ -38,7 +39,7 @@ class _Row:
     text: LazyText
     button: Button | None = None
     sort_key: tuple[float, ...] = field(default=(math.inf,), compare=False)
-    """Labels come last, because their place must not tell what they stand for."""
+    """A digest comes first. Labels come last, because their place must not tell what they stand for."""
     greeting: LazyText | None = None
     """What precedes the names and the text in a welcome."""
 
@@ -77,7 +78,7 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
     sections: dict[tuple[AccountRef, ...], list[_Row]] = defaultdict(list)
     for row in sorted(accounts, key=lambda row: (row.sort_key, serialize_text(row.text))):
         sections[tuple(sorted(accounts[row]))].append(row)
-    blocks = to_blocks(_render_section(rows, names) for names, rows in sections.items())
+    blocks = to_blocks([(_render_section(rows, names) for names, rows in sections.items()), Divider()])
     # Discord alerts with this text alone, so it must name every item. It appends the names that are missing.
     lines = [block.text for block in blocks if isinstance(block, Paragraph)]
     first = next(iter(accounts))
@@ -88,7 +89,7 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
     return MessageContent(
         (*blocks, ButtonRow((button, mentions.OPT_IN_BUTTON))),
         group.locale,
-        notification_text=join_lines(*lines) if len(lines) > 1 else first.greeting or first.text,
+        notification_text=join_lines(*lines) if len(accounts) > 1 else first.greeting or first.text,
         notified_role_ids=audience.role_ids,
         mentioned_notification_keys=frozenset(keys),
     )
@@ -100,26 +101,34 @@ def _make_row(tx: UnitOfWork, entry: Notification, item: InboxItem) -> _Row:
     if is_singled_out and not notified_voters.is_first_notice(tx, entry):
         return _Row(to_text(Bold(UNNAMED_ITEM_LINE)))
     if item.digest:
-        return _Row(to_text(Bold(item.digest.format_mention())), item.open_button)
+        return _Row(to_text(Bold(item.digest.format_mention())), item.open_button, (-math.inf,))
     if item.policy.privacy is not Privacy.PUBLIC:
         return _Row(to_text(Bold(item.policy.label)))
     button = (
         replace(item.open_button, style=ButtonStyle.PLAIN, screen_reader_context=None) if item.open_button else None
     )
     if item.policy.rank is Rank.WELCOME and item.news:
-        return _Row(item.news, button, (-math.inf,), greeting=item.title)
-    return _Row(join_lines(Bold(item.title), item.summary), button, item.sort_key)
+        return _Row(item.news, button, (-math.inf, 0), greeting=item.title)
+    text = map_text_args(join_lines(Bold(item.title), item.summary), partial(_shorten_deadline, item))
+    return _Row(text, button, item.sort_key)
+
+
+def _shorten_deadline(item: InboxItem, arg: TextArg) -> TextArg:
+    """Leave an item's exact deadline to its card. The time of a meeting is the news itself, and stays."""
+    if isinstance(arg, ShortDateTime) and arg.instant == item.due_at and item.calendar_event is None:
+        return replace(arg, style=TimeStyle.BRIEF)
+    return arg
 
 
 def _render_section(rows: Sequence[_Row], accounts: Sequence[AccountRef]) -> Iterator[Part]:
-    """Render the rows for the same people, whose names follow the last."""
+    """Render the rows for the same people, whose names follow in the message's whole width."""
     for row in rows:
         if row.greeting and accounts:
             yield Text(
                 "{welcome}, {names}. {text}", welcome=Bold(row.greeting), names=join_and(*accounts), text=row.text
             )
         else:
-            names = join_and(*accounts) if accounts and row is rows[-1] else None
-            yield join_lines(Bold(row.greeting) if row.greeting else None, row.text, names)
+            yield join_lines(Bold(row.greeting) if row.greeting else None, row.text)
         yield ButtonRow((row.button,), is_beside_text=True)
-    yield Divider()
+    if accounts and not rows[-1].greeting:
+        yield to_text(join_and(*accounts))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import UTC, datetime
 from typing import Any
 
@@ -13,7 +14,7 @@ from bot.addresses import AccountRef, ChannelRef
 from commands.reminders.notifications import REMINDER_MESSAGE
 from storage.engine.outbox import OutboxEntry
 from tests.adapters.discord.simulation import Member, Simulation
-from tests.adapters.discord.users import get_buttons
+from tests.adapters.discord.users import get_buttons, get_text
 
 
 def list_alerts(member: Member) -> list[str]:
@@ -147,3 +148,18 @@ async def test_reminder_loses_its_buttons_when_it_is_done(simulation: Simulation
     assert ["1 · Done" in get_buttons(message) for message in simulation.list_messages(direct)] == [False, True]
     cards = select(OutboxEntry.id).where(OutboxEntry.kind == REMINDER_MESSAGE)
     assert len(await simulation.app.store.read(lambda tx: tx.exec(cards).all())) == 1, "only the newest is kept"
+
+
+async def test_mention_is_brief_and_says_that_silence_agrees(simulation: Simulation) -> None:
+    ben, _ = await join_group(simulation)
+    ana, _ = simulation.members.values()
+    await ana.run_line('consensus "Adopt the plan?"')
+    await simulation.advance(days=1)
+    post = simulation.get_message("**Adopt the plan?**")
+    row = next(component for component in post["components"] if "accessory" in component)
+    text = row["components"][0]["content"]
+    assert re.findall(r"<t:\d+:(\w)>", text) == ["d", "R"]
+    assert "object" in text
+    assert row["accessory"]["label"] == "Respond"
+    assert ben.actor.mention not in text, "names have the whole width"
+    assert ben.actor.mention in get_text(post)

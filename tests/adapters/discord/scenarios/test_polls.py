@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import discord
@@ -9,7 +10,7 @@ import pytest
 import simcord
 
 from tests.adapters.discord.simulation import Member, Simulation
-from tests.adapters.discord.users import get_select, get_text
+from tests.adapters.discord.users import get_buttons, get_select, get_text
 from tests.support.chat.cards import read_turnout
 
 
@@ -126,3 +127,32 @@ async def test_poll_and_result_stay_in_thread_unless_it_is_deleted_or_private(
     assert "No result" in get_text(simulation.get_message("White?"))
     await open_poll_in_thread("Milk?", discord.ChannelType.private_thread)
     assert simulation.has_message("P-4")
+
+
+async def test_form_offers_the_five_types(simulation: Simulation, ana: Member) -> None:
+    form = await ana.run_command("poll open", question="Tea?", closes="teatime")
+    types = [option["label"] for option in form.fields["method"]["options"]]
+    assert types == ["Vote", "Consensus", "Quick poll", "Find a time", "Written answers"]
+    await ana.click("Post poll", (await ana.submit_modal(form, closes="friday")).data)
+    assert "Vote by" in get_text(simulation.get_message("Tea?")), "without a type, the group's default applies"
+
+
+async def test_card_has_a_title_and_only_a_binding_deadline_in_full(simulation: Simulation, ana: Member) -> None:
+    await ana.run_line('poll "Where?" Rome, Lima')
+    await ana.run_line('poll "Adopt it?"')
+    for question, style in (("Where?", "R"), ("Adopt it?", "F")):
+        card = simulation.get_message(f"## {question}")
+        assert get_text(card).startswith("## ")
+        assert re.findall(r"<t:\d+:(\w)>", get_text(card)) == [style]
+        assert "Details" in get_buttons(card)
+        assert "accessory" not in str(card["components"])
+
+
+async def test_times_are_numbered_alike_on_the_card_and_in_the_form(simulation: Simulation, ana: Member) -> None:
+    await ana.run_line("settings zone:Africa/Nairobi")
+    await ana.run_command("poll open", question="When?", options="14 Dec 10:00|15 Dec 10:00", method="availability")
+    card = simulation.get_message("## When?")
+    assert "2. <t:" in get_text(card)
+    form = await ana.click(next(iter(get_buttons(card))), card)
+    assert form.fields["choice yes"]["options"][1]["label"] == "2. Tue 15 Dec, 10:00"
+    assert "Nairobi time" in str(form.data)
