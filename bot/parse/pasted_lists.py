@@ -122,6 +122,17 @@ class PastedList(ABC):
     def identify_columns(self) -> list[str]:
         """Return the meaning of each column as its heading and values show it, or ""."""
 
+    def is_title(self, lines: Sequence[str], index: int, text: str) -> bool:
+        """Return whether a line is written as a title, or is set above others like one. `text` is its plain text."""
+        if _TITLE.fullmatch(lines[index].strip()) or _TITLE.fullmatch(text):
+            return True
+        begins_block = index == 0 or not _has_words(lines[index - 1])
+        if not begins_block or match_marker(lines[index])[0] or re.search(r"[@\t|]| (?:to|will|by) ", text):
+            return False
+        first, second, third, *_ = *map(str.strip, lines[index + 1 : index + 4]), "", "", ""
+        is_set_apart = (index == 0 and not first and second and third) or (text.isupper() and first != first.upper())
+        return bool(first.startswith("==") or match_marker(first or second)[0] or (is_set_apart and "," not in text))
+
     def count_unnamed_columns(self) -> int:
         """Count the columns to ask about in a list without a heading."""
         return 0
@@ -244,9 +255,9 @@ class PastedList(ABC):
                 is_in_item = False
                 continue
             plain = self._remove_markdown(line)
-            marker = _match_marker(plain)
+            marker = match_marker(plain)
             text = plain[marker.end() :]
-            if not _has_words(text) or self.find_column(text) or _is_title(lines, index, text):
+            if not _has_words(text) or self.find_column(text) or self.is_title(lines, index, text):
                 self.skipped[index + 1] = text
                 is_in_item = False
             elif is_in_item and line.startswith("  ") and not marker[0]:  # A wrapped line continues its item.
@@ -378,25 +389,11 @@ def _has_words(text: str) -> bool:
     return any(map(str.isalnum, text))
 
 
-def _match_marker(line: str) -> re.Match[str]:
+def match_marker(line: str) -> re.Match[str]:
+    """Match the bullet, tick box and label with which a line begins. The match is empty if it has none."""
     match = _MARKER.match(line.strip())
     assert match is not None, "every part of a marker is optional"
     return match
-
-
-def _is_title(lines: Sequence[str], index: int, text: str) -> bool:
-    """Return whether a line is written as a title, or is set above others like one. `text` is its plain text."""
-    if _TITLE.fullmatch(lines[index].strip()) or _TITLE.fullmatch(text):
-        # "7. Dan to send the following:" is an entry.
-        return not (
-            text.endswith(":") and _match_marker(lines[index])["bullet"] and re.search(r" (?:to|will) \w+ ", text)
-        )
-    begins_block = index == 0 or not _has_words(lines[index - 1])
-    if not begins_block or _match_marker(lines[index])[0] or re.search(r"[@\t|]| (?:to|will|by) ", text):
-        return False
-    first, second, third, *_ = *map(str.strip, lines[index + 1 : index + 4]), "", "", ""
-    is_set_apart = (index == 0 and not first and second and third) or (text.isupper() and first != first.upper())
-    return bool(first.startswith("==") or _match_marker(first or second)[0] or (is_set_apart and "," not in text))
 
 
 def _is_ruled(lines: Sequence[str], index: int) -> bool:

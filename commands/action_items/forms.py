@@ -151,5 +151,7 @@ def customize_note_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
 
 def customize_import_form(ctx: Context, values: Mapping[str, Any], form: Form) -> Form:
     """Add a menu for each column of a table."""
-    pasted = PastedActionItems(values.get("items", ""), values.get("earlier_columns", ""), values.get("columns", ""))
+    pasted = PastedActionItems(
+        ctx, values.get("items", ""), values.get("earlier_columns", ""), values.get("columns", "")
+    )
     return pasted.add_questions(form)

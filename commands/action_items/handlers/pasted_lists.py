@@ -72,7 +72,9 @@ def import_action_items(ctx: Context, command: ImportActionItems) -> Reply:
 
 async def _import_in_steps(command: ImportActionItems, steps: StepRunner[UnitOfWork]) -> Callable[[Context], Reply]:
     """Read a list on a snapshot and save it in batches, because either can take seconds."""
-    pasted = await steps.read(lambda _: PastedActionItems(command.items, command.earlier_columns, command.columns))
+    pasted = await steps.read(
+        lambda ctx: PastedActionItems(ctx, command.items, command.earlier_columns, command.columns)
+    )
     if pasted.list_unknown_columns():
         raise FormRequired(ImportActionItems.path)
     lines = await steps.read(lambda ctx: importing.plan_import(ctx, pasted))

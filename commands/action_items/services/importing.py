@@ -44,6 +44,7 @@ from bot.parse.pasted_lists import (
     Row,
     index_headings,
     label_cells,
+    match_marker,
 )
 from bot.parse.resolver import validate_arguments
 from bot.parse.values import convert_arguments
@@ -66,6 +67,8 @@ _LEADING_NAMES: Final = re.compile(r'(?P<names>[^:"“]{1,200}?)(?:: | to | will
 _LEADING_MENTIONS: Final = re.compile(
     r"(?P<names><?@[^\s,:'’]+(?:,?(?: and| &)? <?@[^\s,:'’]+)*+):? (?!and |& )(?:to |will )?"
 )
+_OWNER_HEADING_END: Final = re.compile(r"(?i)(?:['’]s [\w -]+| to[- ]?do| to| will)?[:：]?$")
+"""What follows the name in a heading such as "Ben’s tasks:"."""
 _MAX_NAMES: Final = 20
 """It bounds the queries for one row."""
 _NAMED_VALUE: Final = re.compile(r' (\w+):("[^"]+"|[^\s"]+)$')
@@ -124,9 +127,21 @@ class PastedActionItems(PastedList):
     value_pattern = re.compile(r"\d{1,4}[-/.]\w{1,3}[-/.]\d{1,4}")
     link_scheme = "http"
 
-    def __init__(self, text: str, *answers: str) -> None:
+    def __init__(self, ctx: Context, text: str, *answers: str) -> None:
+        self._ctx = ctx
         super().__init__(text, *answers)
         self.skip_rows(self._is_skipped)
+
+    def is_title(self, lines: Sequence[str], index: int, text: str) -> bool:
+        """Return whether a line is a title. One with a bullet or an owner is a task, unless it only names the owner."""
+        if not super().is_title(lines, index, text):
+            return False
+        # A struck-out task is finished, and "--" is a rule. The limit bounds the queries for one list.
+        if text.startswith(("~~", "-")) or len(self.skipped) > MAX_PASTED_ITEMS:
+            return True
+        if _is_assignee(self._ctx, _OWNER_HEADING_END.sub("", text[:_MAX_TITLE_LENGTH], count=1)):
+            return True
+        return not (match_marker(lines[index])[0] or _has_owner(self._ctx, text[:_MAX_TITLE_LENGTH]))
 
     def is_value(self, cell: str) -> bool:
         """Return whether a cell is a date."""
@@ -311,6 +326,17 @@ def _split_sentence(ctx: Context, line: str) -> list[_Part]:
     if "who" not in given and not start and (mentions := _TRAILING_MENTIONS.search(task)):
         end.insert(0, _Part("", "who", mentions[0].strip()))  # The task may need them: "Thank @ben".
     return [*start, _Part(task), *end]
+
+
+def _has_owner(ctx: Context, line: str) -> bool:
+    """Tell "Ben: Book it", "Pria: book the room" and "#venue Ben to book it" from "Minutes: 1 December"."""
+    names = _find_leading_names(ctx, re.sub(r"^#[\w-]+ ", "", line))
+    if names is None:
+        return False
+    is_stranger = names.argument.istitle() and line[0].isalpha() and _PROSE.match(line.removeprefix(names.words))
+    return bool(is_stranger) or any(
+        is_mention(name) or _is_assignee(ctx, name) for name in _split_names(ctx, names.argument)
+    )
 
 
 def _find_leading_names(ctx: Context, line: str) -> _Part | None:
