@@ -138,6 +138,13 @@ def parse_option(options: Sequence[str], text: str) -> str:
     raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, list_option_keys_with_abstain(options))
 
 
+def has_option_name(options: Sequence[str], text: str) -> bool:
+    """Return whether the words after a vote name a further option: `Oslo, Lima` or `or Oslo`, but not `Oslo is far`."""
+    return any(
+        _match_options(options, name) for item in parse_list(text) for name in (item, item.partition(" ")[2]) if name
+    )
+
+
 def _match_options(options: Sequence[str], text: str) -> set[str]:
     """Return every option that the text can name. `1` is ambiguous if the second option is called "Room 1"."""
     normalized = _strip_punctuation(normalize_label(text))

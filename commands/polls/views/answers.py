@@ -27,7 +27,7 @@ from bot.rendering.truncation import truncate_text
 from commands.polls.commands.answers import DeleteAnswer
 from commands.polls.commands.viewing import PollSectionChoice
 from commands.polls.domain.details import PollDetails
-from commands.polls.domain.votes import VoteCast, VoteReceipt, VoteWithdrawn
+from commands.polls.domain.votes import ReasonSaved, VoteCast, VoteReceipt, VoteWithdrawn
 from commands.polls.views import labels
 from commands.polls.views.drafts import format_opening
 from commands.polls.views.vote_controls import MAX_INLINE_TEXT_LENGTH, render_text
@@ -185,13 +185,13 @@ def format_audience(channels: Sequence[TextArg]) -> LazyText:
 
 
 def render_receipt(receipt: VoteReceipt) -> Reply:
-    """Confirm a response. If it has replaced an answer with nothing, that is quoted, so that a slip loses no text."""
+    """Confirm a response. An answer that it has replaced is quoted, so that a slip loses no text."""
     poll = receipt.poll
+    earlier = receipt.voter.reason
     match receipt.effect:
         case VoteWithdrawn():
             return Reply.from_text(Text("Answer deleted."))
         case VoteCast(vote=vote) if vote.choice == ABSTAIN:
-            earlier = receipt.voter.reason
             return Reply.from_parts(
                 Text("Noted: you have nothing to add."),
                 [Text("Your earlier answer was removed:"), Quote(earlier)] if earlier else None,
@@ -200,5 +200,10 @@ def render_receipt(receipt: VoteReceipt) -> Reply:
         case _:
             edit = replace(labels.make_answer_button(poll), label=Text("Edit"))
             delete = button_for(Text("Delete"), partial(DeleteAnswer, poll=poll), poll.group_id)
-            reply = Reply.from_text(Text("Answer posted."), edit, delete)
+            is_changed = isinstance(receipt.effect, ReasonSaved) or receipt.voter.has_outdated_vote
+            reply = Reply.from_parts(
+                Text("Answer posted."),
+                [Text("It replaces your earlier answer:"), Quote(earlier)] if earlier and is_changed else None,
+                ButtonRow([edit, delete]),
+            )
             return replace(reply, receipt_subject=Text("Your answer was posted: {question}", question=poll.question))
