@@ -90,7 +90,7 @@ async def test_bad_input_keeps_the_wording_and_saves_nothing(world: World) -> No
     ana, ben, *_ = await set_up_group(world)
     for arguments in ("tomorrow", "15 december", 'on:"in 2 weeks"', "present:@zed", "present:Zed", "link:ftp://x"):
         await ana.send(f'/agreed "Rent the hall" {arguments}', expect="refusal")
-        await ana.click("Edit", expect="prompt")
+        await ana.click("Edit record", expect="prompt")
         assert isinstance(world.last_response, Form)
         assert world.last_response.get_value("decision") == "Rent the hall"
     await ben.send(HALL, expect="refusal")  # Silence alone cannot pass an ordinary member's record.
@@ -154,7 +154,7 @@ async def test_corrected_record_restarts_its_period_and_becomes_final(world: Wor
     await ana.send(f"{HALL} present:all")
     await cleo.send('/object P-1 "We agreed only to ask for a price"')
     await world.advance(days=2)
-    await ana.click("Edit", expect="prompt")
+    await ana.click("Edit record", expect="prompt")
     assert isinstance(world.last_response, Form)
     await ana.submit_form(world.last_response, question="Ask for a price", present="ana, cleo, dan")
     await cleo.send("/objection resolve O-1")

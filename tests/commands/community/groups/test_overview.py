@@ -37,7 +37,7 @@ async def test_home_and_group_show_have_the_same_overview_for_members_only(world
     await ben.send("/group show")
     assert render_notation(world.last_response)[2:-1] == home[home.index("# Tea") + 1 : -1]
     assert "You responded. Closes" in " ".join(home)
-    assert "You voted" not in (await ana.send("/group show")).text
+    assert "You responded" not in (await ana.send("/group show")).text
     assert " ".join(render_notation(await open_home(ana))).count("Coffee?") == 1
     await ana.send("/member role @cleo observer")
     assert "New poll" not in " ".join(render_notation(await open_home(others[0])))
