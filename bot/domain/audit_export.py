@@ -50,6 +50,7 @@ def parse_checkpoint(text: str) -> AuditCheckpoint | None:
     Returns:
         The checkpoint, or None if the text contains no complete hash.
     """
+    text = text.replace("\N{WORD JOINER}", "")  # Slack gets it around each underscore.
     if compact := _COMPACT_CHECKPOINT.fullmatch("".join(text.split())):
         return AuditCheckpoint(urlsafe_b64decode(f"{compact[2]}=").hex(), int(compact[1]))
     match = _CHECKPOINT.fullmatch("".join(text.lower().split()))

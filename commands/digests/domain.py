@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.dates.rrule import Frequency
 from bot.domain.members import GroupProfile
-from bot.framework.inbox import InboxItem
+from bot.framework.inbox import InboxItem, Rank, merge_by_topic
 from bot.framework.summaries import SummaryItem
 from bot.frozen import frozen
-from bot.i18n import Text
-from bot.rendering.phrases import join_lines
+from bot.i18n import LazyText, Text
+from bot.rendering.phrases import join_lines, join_sentences
 from storage.digests.schedules import DigestSchedule
 
 DigestItem = SummaryItem | InboxItem
@@ -40,6 +40,8 @@ class DigestContent:
     is_for_coordinator: bool = False
     duties: tuple[DigestItem, ...] = ()
     """The reader's inbox for the group, and for a coordinator whatever else is urgent."""
+    notices: tuple[InboxItem, ...] = ()
+    """The news of the reader's daily message."""
     decided: tuple[SummaryItem, ...]
     undecided: tuple[SummaryItem, ...]
     polls_at_risk: tuple[SummaryItem, ...] = ()
@@ -48,18 +50,17 @@ class DigestContent:
     people: tuple[SummaryItem, ...] = ()
     """Who joined, left or moved."""
     low_turnout: tuple[SummaryItem, ...] = ()
+    invitations: tuple[SummaryItem, ...] = ()
+    """For a coordinator, one line that counts the unanswered invitations."""
     overdue: tuple[SummaryItem, ...] = ()
     finished: tuple[SummaryItem, ...] = ()
     due_soon: tuple[SummaryItem, ...] = ()
     undated: tuple[SummaryItem, ...] = ()
     unconfirmed_turns: tuple[SummaryItem, ...] = ()
     member_states: tuple[SummaryItem, ...] = ()
-    """The members who are not notified or only invited. Only a full digest names them; a short one has the counts."""
+    """The members who are not notified. Only a full digest names them."""
     unreached: tuple[SummaryItem, ...] = ()
-    invited_count: int = 0
     progress: tuple[SummaryItem, ...] = ()
-    noted_short_ids: frozenset[str] = frozenset()
-    """The action items with a progress note, in whichever section they are."""
     updates: tuple[SummaryItem, ...] = ()
     meetings: tuple[InboxItem, ...] = ()
     """The meetings that the reader's daily message announces."""
@@ -70,21 +71,27 @@ class DigestContent:
     """Whether it is worth sending. A standing warning alone is not."""
 
     @property
-    def own_short_ids(self) -> frozenset[str]:
-        """The short ids of the reader's duties in this group."""
-        own = (item for item in self.duties if isinstance(item, SummaryItem) or item.group_id == self.group.id)
-        return frozenset(item.short_id for item in own if item.short_id)
-
-    @property
     def stuck(self) -> tuple[SummaryItem, ...]:
         """What is held up, apart from the reader's own duties."""
         ended = (item for item in self.undecided if item.is_urgent)
         return *self.polls_at_risk, *self.unconfirmed_turns, *ended, *self.overdue, *self.unreached
 
     @property
+    def to_resolve(self) -> tuple[SummaryItem, ...]:
+        """What is held up until the reader steps in. A row that can only be opened is news."""
+        stuck = self.stuck if self.is_for_coordinator else ()
+        return tuple(item for item in stuck if any(not button.path.endswith(" show") for button in item.buttons))
+
+    @property
+    def waiting(self) -> tuple[SummaryItem, ...]:
+        """What is held up, and waits for somebody else."""
+        to_resolve = self.to_resolve
+        return tuple(item for item in self.stuck if item not in to_resolve)
+
+    @property
     def needs_you(self) -> tuple[DigestItem, ...]:
-        """What the reader can act on. The subject, the headline and the page all count this."""
-        return self.duties + self.stuck if self.is_for_coordinator else self.duties
+        """What the reader has to act on. The subject, the headline and the page all count this."""
+        return self.duties + self.to_resolve
 
     @property
     def results(self) -> tuple[SummaryItem, ...]:
@@ -113,54 +120,102 @@ def is_news(item: SummaryItem, since: datetime, end: datetime, next_issue_at: da
     return item.opened_at <= end and (since < item.opened_at or item.timestamp <= next_issue_at)
 
 
-def remove_repeats(content: DigestContent) -> DigestContent:
-    """Keep each pending thing only in the first section that has it, together with what the others say about it."""
-    seen = set(content.own_short_ids)
+def remove_repeats(content: DigestContent, counts: Mapping[str, LazyText]) -> DigestContent:
+    """Keep each thing only in the first section that has it, together with what the others say about it.
+
+    Args:
+        content: The sections as the features list them.
+        counts: How far each open poll and shared task has got, by short id.
+    """
+    inbox = [item for item in content.duties if isinstance(item, InboxItem)]
+    rows = merge_by_topic([*inbox, *content.meetings, *_list_untold_notices(content)])
+    own_rows = [row for row in rows if row.group_id == content.group.id]
+    seen = {row.short_id for row in own_rows}
     results = {item.short_id: item.text for item in content.undecided}
-    details = {item.short_id: join_lines(item.label, item.text) for item in content.answers}
-    for poll in content.polls_at_risk:
-        # Where silence can carry a poll, the request to respond already says that it is blocked.
-        if poll.is_urgent and not (poll.is_silence_agreement or poll.is_record):
-            details[poll.short_id] = Text("An objection is open.")
     notes = {item.short_id: item.text for item in content.progress}
+    answered = {item.short_id: item.text for item in content.answers}
+    # Where silence can carry a poll, the request to respond already says that it is blocked.
+    blocked_ids = {
+        poll.short_id
+        for poll in content.polls_at_risk
+        if poll.is_urgent and not (poll.is_silence_agreement or poll.is_record)
+    }
 
     def claim(items: Iterable[SummaryItem]) -> tuple[SummaryItem, ...]:
         kept = tuple(item for item in items if not item.short_id or item.short_id not in seen)
         seen.update(item.short_id for item in kept)
         return kept
 
-    def add_note(item: SummaryItem) -> SummaryItem:
-        return replace(item, text=join_lines(item.text, notes.get(item.short_id)))
+    def add_state(item: SummaryItem) -> SummaryItem:
+        return replace(item, text=join_lines(add_count(item).text, notes.get(item.short_id)))
 
-    def add_news(item: DigestItem) -> DigestItem:
-        if not (isinstance(item, InboxItem) and item.group_id == content.group.id):
-            return item
-        if item.short_id in details:
-            return replace(item, news=join_lines(item.news, details.pop(item.short_id)))
-        if item.short_id not in results:
-            return item
-        request = Text("{text}.", text=item.lead) if item.lead else item.news
-        return replace(item, lead=None, news=join_lines(results.pop(item.short_id), request))
+    def add_count(item: SummaryItem) -> SummaryItem:
+        count = counts.get(item.short_id)
+        return replace(item, text=Text("{label} · {text}", label=item.text, text=count)) if count else item
 
+    def add_news(row: InboxItem) -> InboxItem:
+        if row.group_id != content.group.id:
+            return row
+        if row.short_id in results and not row.policy.is_result:
+            request = Text("{text}.", text=row.lead) if row.lead else row.news
+            return replace(row, lead=None, news=join_lines(results[row.short_id], request))
+        objection = Text("An objection is open.") if row.short_id in blocked_ids else None
+        sentences = row.news, objection, counts.get(row.topic_id)
+        lines = join_sentences(*sentences) if any(sentences) else None, answered.get(row.short_id)
+        return replace(row, news=join_lines(*lines)) if any(lines) else row
+
+    urgent = claim(item for item in content.duties if isinstance(item, SummaryItem))
     answers = claim(content.answers)
     undecided = claim(content.undecided)
-    # A request about an objection stands for its open poll, but does not give a result.
-    seen.update(
-        item.topic_id for item in content.duties if isinstance(item, InboxItem) and item.group_id == content.group.id
-    )
+    # A row about an objection stands for its open poll, but does not give a result.
+    seen.update(row.topic_id for row in own_rows)
+    news = [add_news(row) for row in rows if row.is_informational]
     return replace(
         content,
-        duties=tuple(map(add_news, content.duties)),
+        duties=(*(add_news(row) for row in rows if not row.is_informational), *urgent),
+        meetings=tuple(row for row in news if is_meeting(row)),
+        notices=tuple(row for row in news if not is_meeting(row)),
         answers=answers,
         undecided=undecided,
-        polls_at_risk=claim(content.polls_at_risk),
-        overdue=claim(map(add_note, content.overdue)),
-        due_soon=claim(map(add_note, content.due_soon)),
-        noted_short_ids=frozenset(notes),
-        progress=claim(content.progress),
+        polls_at_risk=claim(
+            replace(poll, text=join_sentences(poll.text, counts.get(poll.short_id))) for poll in content.polls_at_risk
+        ),
+        overdue=claim(map(add_state, content.overdue)),
+        due_soon=claim(map(add_state, content.due_soon)),
+        progress=claim(map(add_count, content.progress)),
         unconfirmed_turns=claim(content.unconfirmed_turns),
         key_dates=claim(content.key_dates),
-        upcoming=claim(content.upcoming),
-        undated=claim(content.undated)
+        upcoming=claim(map(add_count, content.upcoming)),
+        undated=claim(map(add_count, content.undated))
         or tuple(replace(item, text=item.label, label=None) for item in content.undated if item.label),
     )
+
+
+def is_meeting(item: InboxItem) -> bool:
+    """Return whether an item announces a meeting, which a digest lists with what is coming."""
+    return item.policy.rank in (Rank.MEETING, Rank.MOVED_MEETING)
+
+
+def _list_untold_notices(content: DigestContent) -> list[InboxItem]:
+    """List the notices that say more than the lines for which a message has room."""
+    stuck_ids = _get_shown_ids(content.to_resolve, content.waiting)
+    ended_ids = _get_shown_ids(content.results, content.updates, content.answers) | stuck_ids
+    ended_ids |= {item.short_id for item in (*content.key_dates, *content.meetings, *content.duties)}
+    noted_ids = {item.short_id for item in content.progress}
+    updated_ids = _get_shown_ids(content.finished) | noted_ids & (
+        stuck_ids | _get_shown_ids(content.due_soon, content.progress)
+    )
+
+    def is_told(item: InboxItem) -> bool:
+        if item.group_id != content.group.id or not item.short_id:
+            return False
+        if item.policy.is_result:
+            return (item.meeting_short_id or item.short_id) in ended_ids
+        is_last_call = item.policy.rank is Rank.LAST_CALL and not item.detail  # A record's notice says more.
+        return item.short_id in (stuck_ids if is_last_call else updated_ids)
+
+    return [item for item in content.notices if not is_told(item)]
+
+
+def _get_shown_ids(*sections: Sequence[SummaryItem]) -> set[str]:
+    return {item.short_id for items in sections for item in items[:MAX_LINES_PER_SECTION]}

@@ -14,7 +14,6 @@ from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Query
 from bot.framework.summaries import SummaryItem
 from bot.i18n import Text
-from bot.rendering.phrases import join_lines
 from commands.common.context import Context
 from commands.digests import schemas, views
 from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
@@ -63,10 +62,10 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
         is_archived=content.end < schedule.period_end,
         headline=ctx.localize(views.format_headline(content)),
         needs_you=_make_section(ctx, content.needs_you),
-        waiting=_make_section(ctx, () if content.is_for_coordinator else content.stuck),
+        waiting=_make_section(ctx, content.waiting),
         done=_make_section(ctx, content.results + content.finished),
         answers=_make_section(ctx, content.answers),
-        people=_make_section(ctx, content.people),
+        people=_make_section(ctx, content.people + content.low_turnout + content.invitations),
         coming_up=_make_section(ctx, [*map(views.make_dated_item, dates), *content.undated]),
         decided=_make_section(ctx, content.decided),
         undecided=_make_section(ctx, content.undecided),
@@ -91,8 +90,6 @@ def _make_entry(ctx: Context, item: DigestItem) -> schemas.DigestEntry:
     entry = views.make_list_item(item, ctx.now)
     details = entry.text
     result = None
-    if isinstance(item, SummaryItem) and item.turnout:
-        details = join_lines(*item.turnout.lines)
     if isinstance(item, SummaryItem) and item.outcome:
         details = item.text if item.is_urgent else item.outcome.text  # An urgent row has no badge for its outcome.
         breakdown = item.breakdown or Breakdown((), ())

@@ -91,14 +91,14 @@ class Digest(Schema):
     """Whether a later period has ended. Only `done`, `decided` and `undecided` then have entries."""
     headline: str
     needs_you: DigestSection
-    """The caller's duties and, for a coordinator, whatever is held up."""
+    """The caller's duties and, for a coordinator, whatever is held up until they step in."""
     waiting: DigestSection
-    """For other members, what is held up."""
+    """What is held up, and waits for somebody else."""
     done: DigestSection
     answers: DigestSection
     """The last answers to the latest question."""
     people: DigestSection
-    """Who joined, left or moved."""
+    """Who joined, left or moved, who is not being heard, and how many invitations are unanswered."""
     coming_up: DigestSection
     decided: DigestSection
     undecided: DigestSection
@@ -110,7 +110,7 @@ class Digest(Schema):
     due_soon: DigestSection
     unconfirmed_turns: DigestSection
     member_states: DigestSection
-    """The members who get no notifications, or have not accepted their invitation. Only coordinators see entries."""
+    """The members who get no notifications. Only coordinators see entries."""
     updates: DigestSection
     key_dates: DigestSection
     """The current and next turn of each rotation, and the next meetings."""

@@ -8,7 +8,7 @@ import sqlalchemy as sa
 from sqlalchemy.orm import aliased
 from sqlmodel import Field, col, delete, func, select
 
-from bot.domain.invitations import MAX_EMAILS, MAX_EMAILS_WITHOUT_NEW_POLL, EmailAllowance
+from bot.domain.invitations import MAX_EMAILS, MAX_EMAILS_OUTSIDE_RESERVE, EmailAllowance
 from bot.domain.members import InvitationStatus, JoinMethod
 from bot.ids import MembershipId, PersonId
 from storage.db.base import Model, RetainedText, datetime_column
@@ -96,7 +96,7 @@ class InviteeEmail(Model, table=True):
     message_subject: RetainedText = Field(index=True)
     """The subject of the outbox row."""
     is_invitation: bool
-    has_new_poll: bool
+    uses_reserve: bool
     queued_at: datetime = datetime_column()
 
 
@@ -160,5 +160,5 @@ def get_allowance(emails: Sequence[InviteeEmail], group_id: int) -> EmailAllowan
     return EmailAllowance(
         was_invited=bool(sent),
         total=MAX_EMAILS - len(counted),
-        without_new_poll=MAX_EMAILS_WITHOUT_NEW_POLL - sum(not email.has_new_poll for email in counted),
+        outside_reserve=MAX_EMAILS_OUTSIDE_RESERVE - sum(not email.uses_reserve for email in counted),
     )

@@ -76,7 +76,7 @@ async def _add_remaining_rows(world: World) -> None:
         mailbox_digest="d1gest",
         message_subject="k3y",
         is_invitation=True,
-        has_new_poll=False,
+        uses_reserve=False,
         queued_at=world.now,
     )
     await world.app.store.write(lambda tx: tx.add(invitation))

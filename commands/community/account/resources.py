@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from bot.domain.members import GroupStatus
 from bot.framework.calls import button_for
-from bot.framework.inbox import InboxItem, Rank, sort_by_topic
+from bot.framework.inbox import InboxItem, Rank, merge_by_topic
 from bot.framework.permissions import make_button_filter
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import Text, TimezoneCity
@@ -26,7 +26,7 @@ from storage.services.activity import GroupActivity
 
 def get_group_inbox(ctx: Context, command: commands.ShowInbox) -> schemas.Inbox:
     """List the items in this group that need the caller's attention, and those that concern no group."""
-    items = [] if ctx.group.status is GroupStatus.CLOSED else ctx.registry.list_inbox_items(ctx)
+    items = [] if ctx.group.status is GroupStatus.CLOSED else merge_by_topic(ctx.registry.list_inbox_items(ctx))
     addresses: dict[int | None, str] = {ctx.group.id: ctx.group.address, None: ctx.group.address}
     return schemas.Inbox(items=[_to_schema(ctx, item, addresses) for item in items if item.group_id in addresses])
 
@@ -37,7 +37,7 @@ def get_inbox(ctx: Context, command: commands.ShowInbox) -> schemas.PersonalInbo
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
     buttons = inbox.make_create_buttons(None) if any(group.is_active for group in groups) else []
     return schemas.PersonalInbox(
-        items=[_to_schema(ctx, item, addresses) for item in sort_by_topic(ctx.registry.list_inbox_items(ctx))],
+        items=[_to_schema(ctx, item, addresses) for item in merge_by_topic(ctx.registry.list_inbox_items(ctx))],
         groups=[_convert_group(ctx, group) for group in groups],
         actions=[make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), buttons)],
     )

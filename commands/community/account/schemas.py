@@ -19,7 +19,7 @@ class InboxItem(Schema):
     subject_id: str | None
     """The short id of what it concerns, such as "P-1"."""
     topic_id: str | None
-    """The short id that related items share: the poll's for an objection or a comment, and otherwise `subject_id`."""
+    """The short id of its topic: the poll's for an objection or a comment, and otherwise `subject_id`."""
     group_address: str | None
     due_at: AwareDatetime | None
     is_overdue: bool

@@ -219,6 +219,7 @@ def list_platform_outage_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             group_id=None,
             version=ONLY_VERSION,
             policy=policies.INBOX_ONLY_PROBLEM,
+            is_optional=True,
         )
 
 

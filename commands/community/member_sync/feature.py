@@ -55,7 +55,7 @@ feature = Feature[UnitOfWork](
                 role_mappings.DELETED_PLATFORM_ROLE_INBOX_QUERY,
             ),
         ),
-        hooks.summary_items_hook({SummarySection.UPCOMING: summaries.list_lapsed_membership_lines}),
+        hooks.summary_items_hook({SummarySection.MEMBERSHIP_CHANGES: summaries.list_lapsed_membership_lines}),
     ),
     audit_kinds={
         SyncAudit.MEMBER_DEACTIVATED: OrdinaryAct(Text("Member left the channel or lost a Slack or Discord role")),

@@ -37,6 +37,7 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
             group_id=group_id,
             version=ONLY_VERSION,
             open_button=manage,
+            is_optional=True,
         )
         group_ids.add(group_id)
     for group_id in sorted(group_ids):

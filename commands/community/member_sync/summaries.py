@@ -20,4 +20,4 @@ def list_lapsed_membership_lines(context: SummaryContext[UnitOfWork]) -> Iterabl
             "{n} memberships have lapsed because the members had no access to the group for a month.",
             n=count,
         )
-        yield SummaryItem(context.now, text, is_urgent=True)
+        yield SummaryItem(context.until, text)

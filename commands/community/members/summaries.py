@@ -24,7 +24,7 @@ SETUP_PERIOD = timedelta(hours=1)
 
 
 def list_member_states(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:
-    """Yield everyone who is not notified or has not accepted."""
+    """Yield everyone who is not notified. Unanswered invitations are only counted."""
     if not context.is_for_coordinator or context.person_id is None:
         return
     tx = context.tx
@@ -34,7 +34,9 @@ def list_member_states(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryI
         return
     members = [member for member in memberships.list_current(tx, group_id) if member.person_id in person_ids]
     rows = selectors.list_reach_rows(tx, context.registry.web, group_id, context.now, members)
-    for row in sorted(rows, key=lambda row: row.state.is_invited):
+    for row in rows:
+        if row.state.is_invited:
+            continue
         text = Text("{state} · {detail}", state=row.label, detail=row.detail) if row.detail else row.label
         yield SummaryItem(context.now, text, row.buttons, title=row.member.name)
 

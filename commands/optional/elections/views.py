@@ -162,6 +162,7 @@ def render_invitation_to_stand_for_election(poll: Poll) -> InboxItem:
         due_at=poll.closes_at,
         sender_number=poll.proposer_number,
         policy=policies.CALL_TO_STAND,
+        is_optional=True,
         short_id=poll.short_id,
     )
 

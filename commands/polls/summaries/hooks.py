@@ -24,6 +24,7 @@ SUMMARY_HOOKS: Final = (
             SummarySection.UPCOMING: digests.list_poll_dates,
             SummarySection.KEY_DATES: calendars.list_chosen_dates,
             SummarySection.OVERVIEW_FACTS: calendars.list_upcoming_chosen_times,
+            SummarySection.COUNTS: participation.list_turnout_counts,
             SummarySection.LOW_TURNOUT: participation.list_low_turnout_warnings,
         }
     ),

@@ -24,7 +24,7 @@ async def test_overview_lists_a_proposal_once_and_no_finished_task(world: World)
 
     page = await fetch_page_as(ana, "/tea")
     assert page.count("Meet monthly?") == 1
-    assert "2 more requests about this" in page
+    assert "Too rarely" in page
     assert "Book the room" not in page
     assert "Book the room" in (await fetch_page_as(ana, "/inbox")).partition("For your information")[2]
 
@@ -39,7 +39,7 @@ async def test_inbox_and_digest_name_a_proposal_once_and_keep_each_request(world
     for line in ("/inbox", "/digest"):
         text = (await ana.send(line)).text
         assert text.count("Meet monthly?") == 1
-        assert text.partition("Rent the hall?")[0].count("Also: ") == 2
+        assert "2 things need you" in text
         assert "Too rarely" in text
     page = await fetch_page_as(ana, "/inbox")
     assert page.count("Meet monthly?") == 1

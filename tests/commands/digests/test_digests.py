@@ -89,7 +89,7 @@ async def test_group_is_unheard_after_two_proposals_and_while_it_has_members(wor
     await world.advance(days=2)
     assert "not being heard" not in (await ana.send("/digest show")).text
     await world.advance(days=3)
-    warning = "Civil society is not being heard: 0% took part in the last 2 proposals, against 67% of the others."
+    warning = "Civil society is not being heard: 0% took part in “Tea?” and the meeting on Tue 1 Dec, against 67%"
     assert warning in (await ana.send("/digest show")).text
     await dan.send("/member leave confirmed:yes")
     await world.get_actor("zoe").send("/join government")

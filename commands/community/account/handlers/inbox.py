@@ -12,7 +12,7 @@ from bot.framework import hooks, new_menu
 from bot.framework.buttons import make_cancel_button, make_command_menu
 from bot.framework.calls import button_for
 from bot.framework.drafts import find_last_change
-from bot.framework.inbox import InboxItem, sort_by_topic
+from bot.framework.inbox import InboxItem, merge_by_topic
 from bot.framework.permissions import list_allowed_actions, list_allowed_create_menu_items
 from bot.framework.router import CommandRouter
 from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
@@ -47,7 +47,7 @@ def show_inbox(ctx: Context, command: ShowInbox) -> Reply:
     footer_buttons = inbox.make_footer_buttons(
         own_groups, group.id if group else None, has_commands=capabilities.has_commands
     )
-    items = sort_by_topic(ctx.registry.list_inbox_items(ctx))
+    items = merge_by_topic(ctx.registry.list_inbox_items(ctx))
     if ctx.request.platform_info.is_home_tab:
         return _render_home(ctx, items, own_groups, join_button)
     return inbox.render_inbox(

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from itertools import groupby
 
 from bot.blocks import Block, ButtonRow, Divider, Footnote, Heading, Paragraph, Part, StatusLine, Tone, to_blocks
 from bot.framework.calls import button_for
-from bot.framework.inbox import InboxItem, Rank, omit_repeated_titles
+from bot.framework.inbox import InboxItem, Rank
 from bot.i18n import Text, verbatim_text
 from bot.rendering.button_limit import fit_buttons
 from bot.rendering.phrases import format_inbox_title
@@ -55,23 +54,11 @@ def render_chat_message(items: Sequence[InboxItem | Paragraph], now: datetime) -
             # The inbox may have other items than those of this message.
             title = format_inbox_title(count) if count else Text("Nothing left to do here")
             blocks = (Heading(title), *_render_rows(tasks, now))
-    return *blocks, *render_chat_notices(notices, now)
-
-
-def render_chat_notices(notices: Sequence[InboxItem], now: datetime) -> tuple[Block, ...]:
-    """Render the section of the items that ask nothing, if there are any."""
-    return (Divider(), *_render_rows(notices, now)) if notices else ()
+    return to_blocks([blocks, Divider() if notices else None, _render_rows(notices, now)])
 
 
 def _render_rows(items: Sequence[InboxItem | Paragraph], now: datetime) -> tuple[Block, ...]:
-    parts: list[Part] = []
-    # A row cannot go without its title below the line of an item that has been dealt with.
-    for _, group in groupby(items, type):
-        run = list(group)
-        pending = [item for item in run if isinstance(item, InboxItem)]
-        parts += (row.render_row(now) for row in omit_repeated_titles(pending))
-        parts += (item for item in run if isinstance(item, Paragraph))
-    return to_blocks(parts)
+    return to_blocks(item.render_row(now) if isinstance(item, InboxItem) else item for item in items)
 
 
 def render_first_message_footer(group_name: str | None) -> tuple[Block, ...]:
@@ -85,12 +72,15 @@ def render_email_message(items: Sequence[InboxItem], now: datetime) -> tuple[Blo
     if len(items) == 1:
         return _render_email_item(items[0], now)
     if welcome := find_welcome(items):
-        return *render_welcome(welcome), *(
-            item.to_list_item(now) for item in omit_repeated_titles(items) if item is not welcome
-        )
-    rows = [item.to_list_item(now) for item in omit_repeated_titles(items) if not item.is_informational]
-    notices = render_email_notices([item for item in items if item.is_informational], now)
-    return (Heading(format_inbox_title(len(rows))), *rows, *notices) if rows else notices
+        return *render_welcome(welcome), *(item.to_list_item(now) for item in items if item is not welcome)
+    rows = [item.to_list_item(now) for item in items if not item.is_informational]
+    notices = [item.to_list_item(now) for item in items if item.is_informational]
+    return to_blocks(
+        [
+            (Heading(format_inbox_title(len(rows))), rows) if rows else None,
+            (Heading(Text("For your information")), notices) if notices else None,
+        ]
+    )
 
 
 def _render_email_item(item: InboxItem, now: datetime) -> tuple[Block, ...]:
@@ -107,9 +97,3 @@ def _render_email_item(item: InboxItem, now: datetime) -> tuple[Block, ...]:
         body = Footnote(item.news) if item.news else None, title, item.note, item.detail, request
     small_print = Footnote(item.small_print) if item.small_print else None
     return to_blocks([body, ButtonRow(item.buttons or [item.open_button]), small_print])
-
-
-def render_email_notices(notices: Sequence[InboxItem], now: datetime) -> tuple[Block, ...]:
-    """Render the section of the items that ask nothing, if there are any."""
-    rows = [notice.to_list_item(now) for notice in omit_repeated_titles(notices)]
-    return (Heading(Text("For your information")), *rows) if rows else ()

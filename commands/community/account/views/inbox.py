@@ -13,7 +13,7 @@ from bot.domain.delivery_log import Speed
 from bot.domain.notifications import NotificationFrequency
 from bot.framework.buttons import make_command_menu
 from bot.framework.calls import button_for
-from bot.framework.inbox import ONLY_VERSION, InboxItem, Privacy, make_version, omit_repeated_titles
+from bot.framework.inbox import ONLY_VERSION, InboxItem, Privacy, make_version
 from bot.i18n import Bold, Code, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import (
     append_facilitators,
@@ -59,7 +59,7 @@ def render_inbox(
     """Render one page of a person's pending items, followed by their groups.
 
     Args:
-        items: All pending items, most urgent first.
+        items: All rows, from `merge_by_topic`.
         page: The page number, from 1.
         groups: The person's groups.
         join_button: A button to join or create a group here, if that is possible.
@@ -72,7 +72,7 @@ def render_inbox(
     if not items and not groups:  # Introduce the bot to a newcomer.
         blocks = [Heading(Text("Convenor")), Paragraph(_INTRODUCTION)]
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
-    rows = omit_repeated_titles(items[offset : offset + PAGE_SIZE])
+    rows = items[offset : offset + PAGE_SIZE]
     if is_page:
         blocks += (item.to_list_item(now, addresses.get(item.group_id, "")) for item in rows)
     else:
@@ -114,7 +114,7 @@ def render_home(
     blocks: list[Block] = [
         ButtonRow([*(replace(first, style=ButtonStyle.PRIMARY) for first in buttons[:1]), *buttons[1:]]),
         Heading(format_inbox_title(count)),
-        *_render_rows(omit_repeated_titles(items[:PAGE_SIZE]), now),
+        *_render_rows(items[:PAGE_SIZE], now),
         *_render_next_page(len(items), 1),
     ]
     for group in groups:

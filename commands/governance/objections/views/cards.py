@@ -353,7 +353,7 @@ def render_objection_ended_notice_for_supporter(objection: Objection) -> InboxIt
         make_details_button(objection.poll),
         quote=objection.text,
     )
-    return replace(item, policy=policies.PRIVATE_OBJECTION)
+    return replace(item, policy=policies.PRIVATE_OBJECTION, is_optional=True)
 
 
 # Agendas and minutes

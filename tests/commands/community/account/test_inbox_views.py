@@ -6,8 +6,9 @@ from dataclasses import replace
 
 from syrupy.assertion import SnapshotAssertion
 
-from bot.blocks import Button
+from bot.blocks import Button, Quote
 from bot.domain.members import Role
+from bot.framework.inbox import merge_by_topic
 from bot.i18n import verbatim_text
 from commands.community.account.views import inbox as views
 from storage.services.activity import GroupActivity
@@ -47,13 +48,12 @@ def test_more_than_five_items_are_paginated() -> None:
     assert second.index("---") == 7
 
 
-def test_proposal_is_named_once_on_home_and_on_each_page() -> None:
-    items = [replace(POLL, title=verbatim_text("Meet monthly?"), poll_short_id="P-1")] * 7
-    for reply in (
-        views.render_home(items, [WSIS], {}, None, SHORTCUT_BUTTONS, START),
-        views.render_inbox(items, 2, [WSIS], None, SHORTCUT_BUTTONS, START),
-    ):
-        assert sum("Meet monthly?" in line for line in render_notation(reply)) == 1
+def test_items_about_one_proposal_are_one_row_of_bounded_length() -> None:
+    items = [replace(POLL, poll_short_id="P-1", note=Quote(f"Objection {number}")) for number in range(7)]
+    text = format_view(views.render_home(merge_by_topic(items), [WSIS], {}, None, SHORTCUT_BUTTONS, START))
+    assert "1 thing needs you" in text
+    assert text.count("Objection") == 5
+    assert "And 2 more." in text
 
 
 def test_more_than_five_groups_move_to_a_menu() -> None:
