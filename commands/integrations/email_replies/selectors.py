@@ -1,3 +1,0 @@
-"""Reading the items of the poll that an email asks about."""
-
-from __future__ import annotations
