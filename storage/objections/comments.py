@@ -148,12 +148,6 @@ def list_oldest(
     return list(session.exec(statement))
 
 
-def _count_by_poll(session: Session, poll_ids: Collection[int], *conditions: sa.ColumnElement[bool]) -> dict[int, int]:
-    query = select(func.count()).where(*conditions)
-    rows = session.exec_each({poll_id: query.where(col(Objection.poll_id) == poll_id) for poll_id in poll_ids})
-    return {poll_id: count for poll_id, [(count,)] in rows.items()}
-
-
 def count_accepted(session: Session, poll_id: int) -> int:
     """Count the comments whose response changes the text."""
     return count_accepted_by_poll(session, [poll_id])[poll_id]
@@ -162,7 +156,9 @@ def count_accepted(session: Session, poll_id: int) -> int:
 def count_accepted_by_poll(session: Session, poll_ids: Collection[int]) -> dict[int, int]:
     """Count the accepted comments on each poll."""
     changes = col(Objection.resolution) == ResponseDisposition.CHANGES
-    return _count_by_poll(session, poll_ids, *_ARE_COMMENTS, ~_IS_CANCELLED, changes)
+    query = select(func.count()).where(*_ARE_COMMENTS, ~_IS_CANCELLED, changes)
+    rows = session.exec_each({poll_id: query.where(col(Objection.poll_id) == poll_id) for poll_id in poll_ids})
+    return {poll_id: count for poll_id, [(count,)] in rows.items()}
 
 
 def list_unanswered(session: Session, poll_id: int, limit: int) -> list[Objection]:

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.small
 
 MODULE_WORDS = re.compile(
     r"(?<!Record what a )meeting"  # Recording a decision needs no module.
-    r"|/meet\b|agenda|election|nominat|liaison|subgroup|glossary|library|webhook|sign-on"
+    r"|/meet\b|agenda|election|nominat|liaison|subgroup|glossary|library|webhook"
     r"|public comment|statement of interest|minority view|supersede|appeal",
     re.IGNORECASE,
 )

@@ -1,4 +1,4 @@
-"""The commands with which people take part: voting, signing a letter and nominating a candidate."""
+"""The commands with which people take part: voting and nominating a candidate."""
 
 from collections.abc import Mapping
 from typing import Annotated

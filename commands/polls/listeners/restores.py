@@ -10,7 +10,7 @@ from storage.polls.states import PollStatus
 
 
 def resume_open_polls(ctx: Context, event: DatabaseRestored) -> None:
-    """Resume every open poll, comment period, letter and call for nominations after a restore from a backup.
+    """Resume every open poll, comment period and call for nominations after a restore from a backup.
 
     That includes polls whose deadline has since passed, because their results were lost too.
     """

@@ -124,4 +124,4 @@ def _format_vote_count(value: VoteCount) -> TextArg:
     if 10**DECIMAL_PLACES % value.denominator == 0:
         return Code(str(Decimal(value.numerator) / value.denominator))
     whole, part = divmod(value, 1)
-    return Text("{poll} {item}", poll=whole, item=part) if whole else part
+    return Text("{whole} {fraction}", whole=whole, fraction=part) if whole else part

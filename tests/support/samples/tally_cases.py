@@ -12,8 +12,6 @@ from hypothesis import strategies as st
 
 from bot.contracts.interactions import UserLocale
 from bot.domain.polls.poll_rules import TallyMethod
-from bot.errors import CommandError
-from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
 from commands.polls.tally.elections import BallotSet, RankingTiers
 from commands.polls.tally.methods import count_ballots
@@ -51,11 +49,6 @@ def list_winner_names(ballot_set: BallotSet, method: TallyMethod) -> list[str]:
 def render_rounds_text(ballot_set: BallotSet, method: TallyMethod) -> str:
     """Count an election, and render its rounds as plain text."""
     return render_plain_text(tuple(render_rounds(ballot_set, count_ballots(ballot_set, method).rounds)), UserLocale())
-
-
-def format_error(error: CommandError) -> str:
-    """Return an error's message as plain English text."""
-    return format_text(error.text, UserLocale(), PlainMarkup())
 
 
 def reorder_options(ballot_set: BallotSet, order: Sequence[int]) -> BallotSet:

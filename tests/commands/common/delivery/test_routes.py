@@ -13,13 +13,11 @@ from adapters.console.users import make_console_account
 from bot.contracts.interactions import Reply
 from bot.delivery_failures import DeliveryFailure
 from bot.domain.delivery_log import DeliveryState
-from bot.domain.notifications import MemberState
 from bot.errors import GatewayError
 from bot.framework.inbox import Rank
-from bot.ids import PersonId
 from bot.ports.store import TrackedEmail
 from commands.common.delivery.pending import collect_pending_inbox_items
-from storage.account import notifications, reach
+from storage.account import notifications
 from storage.groups.tables import Account, Membership
 from storage.members import people
 from storage.polls.voter_rolls import RollEntry
@@ -61,10 +59,6 @@ def list_lines(tea: ChatAndEmailWorld, text: str) -> list[str]:
 async def read_notified(tea: ChatAndEmailWorld) -> set[str]:
     query = select(Membership.name).join_from(Membership, RollEntry).where(col(RollEntry.notified_at).is_not(None))
     return await tea.world.read_db(lambda tx: set(tx.exec(query)))
-
-
-async def read_states(tea: ChatAndEmailWorld) -> dict[PersonId, MemberState]:
-    return await tea.world.read_db(lambda tx: reach.get_member_states(tx, 1, tea.now))
 
 
 @pytest.mark.postgres

@@ -17,8 +17,6 @@ from tests.support.scenarios.offices import read_reply
 from tests.support.snapshot import cached_setup
 from tests.support.web.site import fetch_page_as
 
-SILENCE = "Government did not vote."
-
 
 @cached_setup
 async def close_call_on_report(world: World) -> list[Actor]:

@@ -8,12 +8,6 @@ from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
 
-async def run_script(world: World, *lines: str) -> None:
-    for line in lines:
-        name, _, command = line.partition(": ")
-        await world.get_actor(name).send(command)
-
-
 @pytest.mark.parametrize("line", ['/agreed "Rent the hall" yesterday', '/meeting decide "Rent the hall" meeting:M-1'])
 async def test_decision_is_recorded_the_day_after_its_meeting(world: World, line: str) -> None:
     ana, *_ = await create_group(world)
