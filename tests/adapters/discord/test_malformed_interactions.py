@@ -219,6 +219,7 @@ async def test_malformed_modal_submission_gets_ephemeral_response(
         assert response.data["flags"] & 64
         assert response.text
         assert "poll posted" not in response.text
+        assert "Posted" not in response.text
     assert (
         UNRECOGNIZED_NOTICE
         in (await send_modified_interaction(discord_bot, ana, 5, data={"custom_id": "form~", "components": []})).text

@@ -90,7 +90,7 @@ async def test_bad_input_keeps_the_wording_and_saves_nothing(world: World) -> No
     ana, ben, *_ = await set_up_group(world)
     for arguments in ("tomorrow", "15 december", 'on:"in 2 weeks"', "present:@zed", "present:Zed", "link:ftp://x"):
         await ana.send(f'/agreed "Rent the hall" {arguments}', expect="refusal")
-        await ana.click("Edit record", expect="prompt")
+        await ana.click("Edit", expect="prompt")
         assert isinstance(world.last_response, Form)
         assert world.last_response.get_value("decision") == "Rent the hall"
     await ben.send(HALL, expect="refusal")  # Silence alone cannot pass an ordinary member's record.
