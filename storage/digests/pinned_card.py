@@ -29,7 +29,7 @@ CARD_REFRESHING_AUDIT_KINDS: Final = frozenset(
     turn.taken_over turn.overridden turn.started turn.ended
     """.split()
 )
-"""The kinds of audit entries that change the card, besides those about action items."""
+"""The kinds of audit entries that change the card, besides those about action items and objections."""
 
 
 dependent_card_refreshers: Final[list[Callable[[Session, int], None]]] = []
@@ -49,10 +49,8 @@ def get_pinned_card_thread_id(session: Session, address: ChannelRef) -> str:
 
 def refresh_affected_cards(session: Session, event: AuditEvent) -> None:
     """Queue an update of the cards that show what an audit entry has changed."""
-    if event.kind in CARD_REFRESHING_AUDIT_KINDS or event.kind.startswith("action."):
+    if event.kind in CARD_REFRESHING_AUDIT_KINDS or event.kind.startswith(("action.", "objection.")):
         refresh_pinned_card(session, event.group_id)
-    elif event.kind.startswith("objection."):
-        refresh_dependent_cards(session, event.group_id)
 
 
 def refresh_pinned_card(session: Session, group_id: int) -> None:

@@ -28,6 +28,8 @@ class Agreement(Model, table=True):
 
     It is set on posting, if the recorder is an ordinary member and either is new or votes count by stakeholder group.
     """
+    is_by_facilitator: bool
+    """Whether the recorder was a facilitator or coordinator when they wrote it, whatever they are now."""
     replaced_poll_id: int | None = Field(default=None, foreign_key="poll.id")
     """The earlier record that this one replaces, if any. That one stays in force until this one becomes final."""
 
@@ -48,7 +50,7 @@ class AgreementAttendee(Model, table=True):
 audit_table(
     Agreement,
     lambda row: Text("Poll {poll}", poll=row.poll),
-    columns=("agreed_on", "needs_confirmation", "replaced_poll_id"),
+    columns=("agreed_on", "needs_confirmation", "is_by_facilitator", "replaced_poll_id"),
 )
 audit_table(AgreementAttendee, lambda row: Text("Attendance recorded in {poll}", poll=row.poll), columns=("group_id",))
 

@@ -14,6 +14,7 @@ from commands.community.account.selectors import delivery
 from storage.account import delivery_log, notifications
 from storage.account.notifications import NotificationSettings
 from storage.groups.tables import Person
+from storage.polls import prospects
 from storage.rotation import rotations
 
 
@@ -45,6 +46,7 @@ def update_settings(ctx: Context, command: UpdatePersonalSettings) -> tuple[Noti
     if has_schedule:
         notifications.save_settings(ctx.tx, wanted)
         rotations.schedule_replanning_for_person(ctx.tx, person_id, ctx.now)
+        prospects.refresh_cards_for_person(ctx.tx, person_id)
         stored = delivery.get_stored_settings(ctx, person_id)
     if command.language is not None:
         ctx.tx.get_one(Person, person_id).language = command.language

@@ -87,6 +87,11 @@ def can_pass_unless_objected(poll: Poll) -> bool:
     return poll.is_binding and poll.rules.can_pass_in_silence and not poll.rules.is_determined_by_facilitator
 
 
+def can_be_blocked(poll: Poll) -> bool:
+    """Return whether a single open objection prevents a poll from passing."""
+    return poll.method.traits.is_blocked_by_objection and not poll.rules.is_determined_by_facilitator
+
+
 @frozen(kw_only=True)
 class ConsensusEvidence:
     """How people voted in a closed poll, for the person who determines its outcome.

@@ -34,7 +34,7 @@ router = CommandRouter(Poll)
 def close_poll(ctx: Context, command: ClosePoll) -> Reply:
     """Close a poll at a manager's request."""
     close.close_poll(ctx, command.poll, ctx.membership.participant_number)
-    reply = closing.render_outcome(build_poll_details(ctx.tx, command.poll, ctx.group))
+    reply = closing.render_outcome(build_poll_details(ctx.tx, command.poll, ctx.group, ctx.now))
     if not passes_guard(require_can_reopen, ctx, command.poll):
         return reply
     return reply.followed_by(ButtonRow(undo_buttons_for(partial(ReopenPoll, poll=command.poll), ctx.group.id)))

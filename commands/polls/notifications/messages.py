@@ -45,7 +45,7 @@ def render_poll_card(context: MessageContext[UnitOfWork]) -> MessageContent | No
 
 
 def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: GroupProfile) -> MessageContent | None:
-    details = build_poll_details(context.tx, poll, group)
+    details = build_poll_details(context.tx, poll, group, context.now)
     if details.is_posting_undone or (
         poll.is_check_in_or_question
         and details.has_ended
@@ -57,7 +57,7 @@ def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: GroupPr
         return MessageContent(
             card.render_mailing_list_card(details),
             group.locale,
-            notification_text=card.format_mailing_list_subject(poll),
+            notification_text=card.format_mailing_list_subject(poll, details.prospect),
         )
     thread = _get_card_thread(context, poll)
     if poll.is_open_call:
@@ -74,7 +74,7 @@ def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: GroupPr
     return MessageContent(
         card.render_card(details),
         group.locale,
-        notification_text=card.format_card_notification(poll),
+        notification_text=card.format_card_notification(poll, details.prospect),
         thread=thread,
         status_tone=_find_status_tone(details),
         on_posted_job=NOTIFY_OF_LATE_CARD_JOB.kind if is_past_half_of_voting_period(poll, context.now) else None,
@@ -157,7 +157,7 @@ def render_call_to_vote(context: MessageContext[UnitOfWork]) -> MessageContent |
         return None
     if delivery_log.was_mentioned_since(tx, poll.key, context.address, context.now - WAIT_FOR_MENTIONS):
         return None
-    request = get_call_to_vote(tx, poll, None)
+    request = get_call_to_vote(tx, poll, None, context.now)
     item = make_vote_item(request)
     card_ref = outbox.find_posted_card(tx, POLL_CARD_KIND, poll.key, context.address)
     title = to_text(Link(poll.question, card_ref)) if card_ref else item.title

@@ -6,17 +6,21 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from bot.domain.delivery_log import Speed
 from bot.domain.notifications import MemberState
 from bot.domain.polls.results import PollResult, ResultRow
 from bot.domain.polls.verdict import ResultReason
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
+from commands.common.delivery import timing
 from commands.polls.domain.counting.silence import LAST_CALL_PERIOD, UnnotifiedVoter, add_reach, list_silent_rows
 from commands.polls.domain.details import is_informal
+from commands.polls.selectors.forecasts import get_opening_policy
 from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.views.charts import list_charted_groups
 from storage.account.reach import MemberReach, get_member_reach
+from storage.members import people
 from storage.polls import participation, polls
 from storage.polls.participation import RollContact
 from storage.polls.polls import Poll
@@ -30,7 +34,7 @@ class RollReach:
 
     voters: Sequence[RollContact]
     doubtful: Mapping[PersonId, MemberReach]
-    """By person id, the current members among them for whom a private message may not work."""
+    """By person id, the current members among them for whom a private message may not work, or may come too late."""
 
     def can_notify(self, voter: RollContact) -> bool:
         """Return whether a message can reach a voter before the poll closes."""
@@ -47,6 +51,11 @@ class RollReach:
             for voter in self.voters
             if not voter.is_notified and (is_final or not voter.has_outdated_vote)
         ]
+
+    def with_pending_notified(self) -> RollReach:
+        """Return the reach at the deadline, if every message that can still arrive does."""
+        voters = [voter._replace(is_notified=voter.is_notified or self.can_notify(voter)) for voter in self.voters]
+        return replace(self, voters=voters)
 
     def with_taken_part(self, numbers: Collection[ParticipantNumber]) -> RollReach:
         """Return a copy in which some voters are not silent, because a record lists them as present."""
@@ -76,8 +85,23 @@ def find_roll_reach(tx: UnitOfWork, poll: Poll, now: datetime) -> RollReach | No
     if is_informal(poll) or poll.is_check_in_or_question or poll.is_open_call:
         return None
     voters = participation.list_roll_contacts(tx, poll, now)
-    doubtful_ids = [voter.person_id for voter in voters if voter.is_in_doubt]
-    return RollReach(voters, get_member_reach(tx, poll.group_id, now, doubtful_ids) if doubtful_ids else {})
+    looked_up = [voter.person_id for voter in voters if voter.is_in_doubt or (voter.away_from and not voter.is_away)]
+    members = get_member_reach(tx, poll.group_id, now, looked_up) if looked_up else {}
+    return RollReach([_note_departure(tx, poll, voter, members, now) for voter in voters], members)
+
+
+def _note_departure(
+    tx: UnitOfWork, poll: Poll, voter: RollContact, members: Mapping[PersonId, MemberReach], now: datetime
+) -> RollContact:
+    """Mark a voter as away if their absence begins before their notice is due, and lasts until the poll closes."""
+    if voter.away_from is None or voter.is_notified or voter.person_id not in members:
+        return voter
+    settings = members[voter.person_id].settings
+    policy = get_opening_policy(poll)
+    schedule = timing.get_schedule(settings, None, people.get_group(tx, poll.group_id).holidays, policy)
+    speed = Speed.AT_ONCE if poll.edited_at else policy.get_speed(has_chat=not settings.is_email_only)
+    send_at, _ = timing.get_send_time(schedule, speed, now, poll.closes_at)
+    return voter._replace(is_away=voter.is_away or voter.away_from <= send_at)
 
 
 def list_groups_preventing_decision(tx: UnitOfWork, poll: Poll, result: PollResult, reach: RollReach) -> list[str]:

@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from functools import partial
 
 from bot.domain.delivery_log import NEWS_PERIOD
 from commands.common.context import Context
-from commands.polls.domain.consensus import can_pass_unless_objected
 from commands.polls.domain.details import CallToVote, is_in_last_call
 from commands.polls.selectors.counts import list_awaited_groups
+from commands.polls.selectors.prospects import find_prospect_for_notice
 from commands.polls.selectors.reach import list_last_call_groups
-from commands.polls.selectors.records import get_record_needs
 from commands.polls.selectors.versions import find_amendment
 from storage.audit import get_participant_name
 from storage.members import people
-from storage.objections.objections import summarize_objections_by_poll
 from storage.polls import participation, poll_changes
 from storage.polls.polls import Poll
 from storage.polls.voters import Voter
@@ -47,12 +46,18 @@ def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> 
 
 
 def get_call_to_vote(
-    tx: UnitOfWork, poll: Poll, voter: Voter | None, *, ignores_vote: bool = False, batch: Sequence[Poll] = ()
+    tx: UnitOfWork,
+    poll: Poll,
+    voter: Voter | None,
+    now: datetime,
+    *,
+    ignores_vote: bool = False,
+    batch: Sequence[Poll] = (),
 ) -> CallToVote:
     """Collect what a voter is told about an open poll, or the whole channel if `voter` is None.
 
     A secret vote is always ignored, unless somebody else has entered it. `batch` has all polls
-    in a list that has this one. Their changes and objections are read together.
+    in a list that has this one. Their changes are read together.
     """
     entered_by = voter.entered_by_number if voter and voter.has_voted and not ignores_vote else None
     if ignores_vote or poll.rules.is_secret:
@@ -60,7 +65,6 @@ def get_call_to_vote(
     has_news = voter is None or voter.changed_seq or poll.last_call or poll.corrected_at or poll.posting.reminded_at
     batch = batch or (poll,)
     poll_ids = tuple(listed.id for listed in batch)
-    is_promised = poll.is_record or can_pass_unless_objected(poll)
     list_changes = partial(poll_changes.list_changes_by_poll, tx, poll_ids)
     # A record's notice names no groups, so its attendance need not be read for each voter.
     list_silent = list_last_call_groups if poll.is_record and ignores_vote else list_unheard_groups
@@ -73,8 +77,7 @@ def get_call_to_vote(
         voter=voter,
         amendment=find_amendment(tx, poll, voter),
         entered_by_name=get_participant_name(tx, poll.group_id, entered_by),
-        is_blocked=is_promised and bool(summarize_objections_by_poll(tx, batch)[poll.id].open_short_ids),
-        record=get_record_needs(tx, poll) if poll.is_record else None,
+        prospect=find_prospect_for_notice(tx, poll, now),
     )
 
 

@@ -114,7 +114,7 @@ async def test_group_of_two_needs_time_and_notice(world: World, closes: int, is_
 
 async def test_extension_that_makes_silence_count_starts_the_period_afresh(world: World) -> None:
     ana, ben, *_ = await create_five(world)
-    assert "It needs 3 responses" in await read(ana, f'{OPEN} "in 2 days"')
+    assert "Needs 3 more members" in await read(ana, f'{OPEN} "in 2 days"')
     await world.advance(days=1, hours=1)
     await ben.send(MUTE)
 

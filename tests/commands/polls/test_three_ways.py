@@ -25,7 +25,7 @@ class Promise(NamedTuple):
 COUNTED = Promise("Passes with|Needs|Required to pass", "Passed", is_decided=True)
 ADVISORY = Promise("non-binding|Quick poll", "non-binding|No decision", is_decided=False)
 SILENCE_AGREES = Promise("Passes on .* unless somebody objects", "Passed without objection", is_decided=True)
-SILENCE_FAILS = Promise("Silence does not count", "No decision", is_decided=False)
+SILENCE_FAILS = Promise("Needs .*Silence does not count", "No decision", is_decided=False)
 CHAIR = Promise("A facilitator will determine", "will determine the outcome", is_decided=False)
 FINAL = Promise("Final on", "Nobody disputed it", is_decided=True)
 

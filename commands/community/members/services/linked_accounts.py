@@ -28,6 +28,7 @@ from storage.account.linking import LinkCode, LinkedAccount
 from storage.engine import outbox
 from storage.members import memberships, people
 from storage.members.memberships import Member
+from storage.polls import prospects
 from storage.rotation import rotations
 from storage.services import merging, personal_data
 from storage.services.merging import DuplicateMembership
@@ -44,6 +45,7 @@ def link_caller(
         memberships.end_membership(tx, duplicate.membership_id, ctx.now)
     merging.link_account(tx, link_code.person_id, link_code.account, caller_id, account, previous_name, ctx.now)
     rotations.schedule_replanning_for_person(tx, link_code.person_id, ctx.now)
+    prospects.refresh_cards_for_person(tx, link_code.person_id)
     delivery_log.schedule_notification_planning(tx, link_code.person_id, ctx.now)
     linking.reset_failed_attempts(tx, account)
     accounts = linking.list_accounts(tx, link_code.person_id)
@@ -171,6 +173,7 @@ def separate_account(ctx: Context, linked: LinkedAccount) -> PersonId:
     new_person_id = merging.unlink_account(tx, person_id, linked, ctx.now)
     delivery_log.schedule_bulk_notification_planning(tx, (person_id, new_person_id), ctx.now)
     rotations.schedule_replanning_for_person(tx, person_id, ctx.now)
+    prospects.refresh_cards_for_person(tx, person_id)
     group_ids = {part.group_id for part in personal_data.list_participations(tx, person_id)}
     latest = {group_id: memberships.find_latest_for_person(tx, group_id, person_id) for group_id in group_ids}
     removed = [group_id for group_id, member in latest.items() if member is not None and member.is_removed]

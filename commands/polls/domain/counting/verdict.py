@@ -289,12 +289,16 @@ def _check_stakeholder_quorums(count: _Count) -> Verdict | None:
     if inquorate := tuple(row.stakeholder_name or "" for row in rows if row.voted_count < row.result_quorum):
         verdict = count.make_verdict(ResultReason.NO_GROUP_QUORUM)
         return replace(verdict, failing_group_names=inquorate, failing_group_count=len(inquorate))
-    groups = [row for row in rows if row.stakeholder_name and (row.available_count or row.voted_count)]
-    voted = sum(row.voted_count > 0 for row in groups)
-    needed = min(count.rules.min_stakeholder_groups, len(groups))
+    voted, needed = count_voting_groups(count.rules, rows)
     if voted < needed:
         return replace(count.make_verdict(ResultReason.TOO_FEW_GROUPS, required_count=needed), voting_group_count=voted)
     return None
+
+
+def count_voting_groups(rules: PollRules, rows: Sequence[ResultRow]) -> tuple[int, int]:
+    """Return how many stakeholder groups have voted, and how many must. Those that are wholly absent need not."""
+    groups = [row for row in rows if row.stakeholder_name and (row.available_count or row.voted_count)]
+    return sum(row.voted_count > 0 for row in groups), min(rules.min_stakeholder_groups, len(groups))
 
 
 def _check_objections(count: _Count) -> Verdict | None:
