@@ -12,6 +12,7 @@ from enum import StrEnum
 
 from bot.addresses import ChannelRef
 from bot.contracts.interactions import Reply
+from bot.dates.series import Breaks
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
 
@@ -47,6 +48,8 @@ class GroupHolidayChanged(Event):
     Listeners reschedule whatever repeats, such as reminders and meetings. They may return a text for the reply.
     """
 
+    added_days: Breaks
+    """The days that have become holidays. Empty if some were removed."""
     has_ended_early: bool
     """Whether a holiday that included today was removed. Rotations then resume at once."""
 

@@ -197,6 +197,7 @@ def _combine_rows(rows: Sequence[ResultRow]) -> ResultRow:
         eligible_count=sum(row.eligible_count for row in rows),
         available_count=sum(row.available_count for row in rows),
         voted_count=sum(row.voted_count for row in rows),
+        heard_count=sum(row.heard_count for row in rows),
         totals_by_choice=tuple(totals.items()),
         is_withheld=any(row.is_withheld for row in rows),
         combined_names=tuple(name for row in rows for name in row.stakeholder_names),

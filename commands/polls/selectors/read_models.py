@@ -99,6 +99,7 @@ def make_summary(
             combined_groups=[*map(groups.find, row.combined_names)],
             voted=row.voted_count,
             eligible=row.eligible_count,
+            otherwise_took_part=row.heard_count,
             is_silent=row in silent_rows,
             reach=_make_reach(row.reach) if row.reach else None,
         )
@@ -144,8 +145,8 @@ def make_summary(
 def _make_reach(reach: Reach) -> schemas.Reach:
     outdated_count = min(reach.outdated_count, reach.notified_count)  # The rest are reported as not reached.
     return schemas.Reach(
-        to_confirm=outdated_count,
-        notified=reach.notified_count - outdated_count,
+        to_confirm=0 if reach.heard_count else outdated_count,  # Those heard include them.
+        notified=reach.notified_count - (reach.heard_count or outdated_count),
         to_be_notified=reach.pending_count,
         not_reached=reach.unreached_count,
     )

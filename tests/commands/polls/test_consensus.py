@@ -49,7 +49,7 @@ async def test_silence_agrees_but_is_no_vote(world: World) -> None:
 
     result = await read_result(ana)
 
-    assert "Passed without objection. 1 agreed; 4 were notified and silent." in result
+    assert "Passed without objection. 1 agreed; 1 otherwise took part; 3 were notified and silent." in result
     assert "Nobody in private sector and civil society responded." in result
     assert await is_decided(ana)
 
@@ -122,7 +122,7 @@ async def test_extension_that_makes_silence_count_starts_the_period_afresh(world
 
     await world.advance(days=3)
     assert not await is_decided(ana)
-    assert "4 were notified and silent" in await read_result(ana)
+    assert "3 were notified and silent" in await read_result(ana)
 
 
 @pytest.mark.postgres
@@ -137,7 +137,7 @@ async def test_edit_needs_a_new_notice_and_three_working_days(world: World, day:
 
     assert any("It was changed on" in post for post in (await world.advance(days=2)).posts)
     assert not await is_decided(ana)
-    assert "4 were notified and silent. 1 member was not reached" in await read_result(ana)
+    assert "3 were notified and silent. 1 member was not reached" in await read_result(ana)
 
 
 async def test_spelling_correction_keeps_the_silence(world: World) -> None:
@@ -148,7 +148,7 @@ async def test_spelling_correction_keeps_the_silence(world: World) -> None:
 
     await ana.send('/poll edit P-1 question:"Meet monthly?" spelling:yes')
 
-    assert "5 were notified and silent" in await read_result(ana)
+    assert "4 were notified and silent" in await read_result(ana)
 
 
 @pytest.mark.parametrize("has_response", [False, True])

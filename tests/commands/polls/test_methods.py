@@ -33,7 +33,7 @@ STV = f"{RANKED} rule:scottish-stv seats:2"
 
 # Each row has the poll's arguments, the votes of Ana, Ben, Cleo, Dan and Eve, and the expected result.
 OUTCOME_CASES = [
-    ("method:lazy-consensus", "", "Passed without objection. 0 agreed; 5 were notified and silent."),
+    ("method:lazy-consensus", "", "Passed without objection. 1 took part; 4 were notified and silent."),
     ("method:lazy-consensus", "agree", "Passed without objection. 1 agreed; 4 were notified and silent."),
     (CALL, "agree agree", "Passed. 2 agreed. There are no open objections."),
     (CALL, "abstain abstain", "No consensus."),

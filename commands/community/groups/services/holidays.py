@@ -54,7 +54,8 @@ def set_holidays(ctx: Context, holidays: Breaks) -> HolidayUpdate:
     }
     seq = log_group_event(ctx, GroupAudit.SETTING_CHANGED, facts)
     ctx = replace(ctx, group_or_none=replace(ctx.group, holidays=holidays))
-    reports = ctx.emit_event(GroupHolidayChanged(has_ended_early=not added and find_break(days, today) is not None))
+    has_ended_early = not added and find_break(days, today) is not None
+    reports = ctx.emit_event(GroupHolidayChanged(added_days=added, has_ended_early=has_ended_early))
     schedule_reminder(ctx, ctx.group)
 
     return HolidayUpdate(

@@ -15,8 +15,9 @@ LAST_CALL_PERIOD: Final = timedelta(days=3)
 
 
 def list_silent_rows(rows: Iterable[ResultRow]) -> list[ResultRow]:
-    """List the rows of the stakeholder groups that have voters, but no vote."""
-    return [row for row in rows if any(row.stakeholder_names) and row.eligible_count and not row.voted_count]
+    """List the rows of the stakeholder groups that have voters, none of whom voted or was otherwise heard."""
+    groups = (row for row in rows if any(row.stakeholder_names) and row.eligible_count)
+    return [row for row in groups if not (row.voted_count or row.heard_count)]
 
 
 def list_silent_groups(rows: Iterable[ResultRow]) -> tuple[str, ...]:
