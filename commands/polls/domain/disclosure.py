@@ -23,7 +23,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final, TypeVar
 
-from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, PollRules
 from bot.domain.polls.results import PollResult, ResultRow
 from bot.domain.polls.thresholds import ThresholdBase
@@ -212,12 +211,15 @@ def _withhold_row(row: ResultRow) -> ResultRow:
 
 
 def _withhold_totals(result: PollResult) -> PollResult:
-    """Remove the overall totals, and every figure of the verdict that is derived from them."""
-    verdict = replace(result.verdict, in_favor_count=0, against_count=0, abstention_count=0)
-    # The order of a ranking is kept: it fills vacancies, and has no figures.
-    if result.method is not VotingMethod.RANKED:
-        named = verdict.option_totals[: verdict.winner_count or None]
-        verdict = replace(verdict, option_totals=tuple((option_key, None) for option_key, _ in named))
+    """Remove the overall totals, every figure that is derived from them, and the order of the losing options."""
+    leaders = result.verdict.option_totals[: result.verdict.winner_count or None]
+    verdict = replace(
+        result.verdict,
+        in_favor_count=0,
+        against_count=0,
+        abstention_count=0,
+        option_totals=tuple((option_key, None) for option_key, _ in leaders),
+    )
     return replace(
         result,
         overall_row=_withhold_row(result.overall_row),

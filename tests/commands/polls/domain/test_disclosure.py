@@ -189,6 +189,16 @@ def test_small_secret_election_keeps_only_its_outcome() -> None:
     assert narrow == publish_result(SECRET, roll, make_counts(civil={YES: 4}), is_about_office=True)
 
 
+def test_small_secret_election_does_not_keep_the_order_of_the_losers() -> None:
+    rules = PollRules(VotingMethod.RANKED, is_secret=True)
+    first, second = (
+        publish_result(rules, make_roll(civil=4), make_counts(civil={"#1": 3, other: 1}), is_about_office=True)
+        for other in ("#2", "#3")
+    )
+    assert first.winner_keys == ("#1",)
+    assert first == second
+
+
 def test_anonymous_ballots_are_published_only_if_announced_and_numerous() -> None:
     votes = [
         BallotCount("civil", "#2>#1", 3),
