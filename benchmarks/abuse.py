@@ -29,7 +29,7 @@ from adapters.common.links.signing import LinkSigner
 from adapters.console.gateway import RecordingGateway
 from adapters.console.simulation import advance_clock
 from adapters.email.inbound.imap import open_mailbox
-from benchmarks.attacks import ATTACKS, LIST_ADDRESS, POST_ID
+from benchmarks.attacks import ATTACKS, LEAKED_MESSAGE_ID
 from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import get_cpu_seconds
 from bot.addresses import AccountRef, ChannelRef
@@ -39,7 +39,6 @@ from bot.frozen import frozen
 from bot.ports.store import TrackedEmail
 from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.system import SystemClock, VirtualClock
-from storage.groups import groups
 from storage.polls import polls
 from storage.services.database_vault import DatabaseVault
 from storage.session import UnitOfWork
@@ -110,18 +109,18 @@ async def prepare_database(directory: Path) -> None:
     vault = DatabaseVault(app.store, _KEY)
     for number in range(MAILS):
         await vault.put(EMAIL_ADDRESS_NAMESPACE, f"web:/someone{number}", f"someone{number}@example.org")
-    await app.store.write(lambda tx: _post_on_list(tx, now))
+    await app.store.write(lambda tx: _record_leaked_email(tx, now))
     # Otherwise the server would announce all these polls during the first attacks.
     await advance_clock(clock, app.scheduler, now - clock.now())
     await app.close()
 
 
-def _post_on_list(tx: UnitOfWork, now: datetime) -> None:
-    """Record the last poll as posted to a mailing list, where anyone can reply to it."""
+def _record_leaked_email(tx: UnitOfWork, now: datetime) -> None:
+    """Record a personal email about the last poll, to which the attacker can reply."""
     poll = polls.find_by_number(tx, 1, POLLS)
     assert poll is not None
-    groups.add_channel(tx, poll.group_id, ChannelRef("web", "", LIST_ADDRESS), now)
-    tx.save_sent_email(TrackedEmail(POST_ID, AccountRef("web", "", LIST_ADDRESS), (poll.key,), "", now, poll.closes_at))
+    recipient = AccountRef("web", "", "someone0")
+    tx.save_sent_email(TrackedEmail(LEAKED_MESSAGE_ID, recipient, (poll.key,), "", now, poll.closes_at))
 
 
 async def _run_command(

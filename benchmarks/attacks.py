@@ -20,8 +20,8 @@ from urllib.parse import urlencode
 
 from bot.frozen import frozen
 
-LIST_ADDRESS, POST_ID = "dnswg@example.org", "a-post-in-the-archive"
-"""The group's mailing list, and the message id of a poll posted there."""
+LEAKED_MESSAGE_ID = "a-forwarded-email"
+"""The message id of a personal email. Only replies to such an email are read beyond their headers."""
 EMAILS_PER_SECOND = 20
 MAX_SECONDS = 60.0
 """The time after which an attack always stops."""
@@ -260,12 +260,12 @@ ATTACKS = {
 
 
 def repeat_emails(*bodies: tuple[str, str]) -> RequestFactory:
-    """Reply to the poll on the list from ever new addresses, cycling through (headers, text) pairs."""
+    """Reply to the leaked email from ever new addresses, cycling through (headers, text) pairs."""
 
     def generate(target: Target) -> Iterator[bytes]:
         for number, (headers, text) in zip(_NUMBERS, cycle(bodies), strict=False):
-            base_headers = f"From: a{number}@example.org\nTo: {LIST_ADDRESS}\nMessage-ID: <{number}@example.org>\n"
-            yield f"{base_headers}In-Reply-To: <{POST_ID}@example.org>\n{headers}\n{text}".encode()
+            base_headers = f"From: a{number}@example.org\nTo: bot@example.org\nMessage-ID: <{number}@example.org>\n"
+            yield f"{base_headers}In-Reply-To: <{LEAKED_MESSAGE_ID}@example.org>\n{headers}\n{text}".encode()
 
     return generate
 
@@ -295,7 +295,7 @@ ATTACKS |= {
         ),
         is_email=True,
     ),
-    "mail_comments": Attack("comments by e-mail", repeat_emails(("", "A word. " * 240)), is_email=True),
+    "mail_replies": Attack("replies by e-mail", repeat_emails(("", "A word. " * 240)), is_email=True),
 }
 
 
