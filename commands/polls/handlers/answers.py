@@ -16,6 +16,7 @@ from commands.polls.forms.vote import customize_answer_form
 from commands.polls.permissions import require_question
 from commands.polls.services.opening import create
 from commands.polls.services.voting import casting
+from commands.polls.services.voting.answers import delete_written_answer
 from commands.polls.views import answers, opening
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -56,5 +57,5 @@ def answer_question(ctx: Context, command: AnswerQuestion) -> Reply:
 @router.command(guards={"poll": require_question})
 def delete_answer(ctx: Context, command: DeleteAnswer) -> Reply:
     """Delete the caller's answer or, for a facilitator, anybody's."""
-    casting.delete_answer(ctx, command)
+    delete_written_answer(ctx, command)
     return Reply.from_text(Text("Answer deleted."))

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import datetime
-
 from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME
 from commands.common.context import Context
 from commands.polls.domain.details import has_automatic_reminder
@@ -14,15 +12,16 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def schedule_closing_jobs(ctx: Context, poll: Poll, closes_at: datetime) -> None:
-    """Schedule `jobs.close_due_poll`, and the jobs that plan a poll's announcement and reminders."""
-    jobs = [(CLOSE_POLL_JOB, closes_at)]
-    if has_automatic_reminder(poll) and not poll.is_open_call:  # In a call to the public, no votes are missing.
-        jobs.append((PLAN_REMINDERS_JOB, max(ctx.now, closes_at - MAX_REMINDER_LEAD_TIME)))
-    if poll.collects_answers or (poll.is_proposal and not poll.is_open_call):
-        jobs.append((PLAN_REMINDERS_JOB, ctx.now))
-    elif not poll.is_open_call:  # The others see the card.
-        delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)
+def schedule_closing_jobs(ctx: Context, poll: Poll) -> None:
+    """Schedule `jobs.close_due_poll` for a poll's deadline, and the jobs that plan its announcement and reminders."""
+    jobs = [(CLOSE_POLL_JOB, poll.closes_at)]
+    if not poll.is_open_call:  # A call to the public has no voters to notify.
+        if has_automatic_reminder(poll):
+            jobs.append((PLAN_REMINDERS_JOB, max(ctx.now, poll.closes_at - MAX_REMINDER_LEAD_TIME)))
+        if poll.is_proposal or poll.collects_answers:
+            jobs.append((PLAN_REMINDERS_JOB, ctx.now))
+        else:  # Members who have a chat see the card.
+            delivery_log.schedule_email_only_notification_planning(ctx.tx, poll.group_id, ctx.now)
     outbox.schedule_together(ctx.tx, poll, jobs)
 
 

@@ -45,7 +45,7 @@ def withdraw_result(ctx: Context, poll: Poll, kind: PollAudit) -> None:
     poll.ended_at = None
     poll.result = None
     poll.posting.result_message_subject = None
-    schedule_closing_jobs(ctx, poll, poll.closes_at)
+    schedule_closing_jobs(ctx, poll)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         # The result may have been announced, so the open poll must be the last word.
         outbox.repost_card(ctx.tx, POLL_CARD_KIND, poll.key, channel, ctx.now)

@@ -41,7 +41,14 @@ def enter_vote(ctx: Context, command: CastVote, member: PersonRef) -> VoteReceip
 
 
 def require_can_enter_vote(ctx: Context, poll: Poll, member: PersonRef) -> Voter:
-    """Check that the caller may enter a member's vote in a poll, and return that voter."""
+    """Check that the caller may enter a member's vote in a poll, and return that voter.
+
+    A facilitator can do this for somebody without a chat account who has not voted personally. In a secret ballot,
+    and in a vote on an office or on the rules, everybody casts their own vote.
+
+    Raises:
+        CommandError: The vote cannot be entered.
+    """
     if poll.collects_answers:
         raise permission_denied_error(Text("An answer is shown as its author’s own words, so only they can post it."))
     if ctx.membership_or_none is None or not ctx.membership.can_facilitate:
