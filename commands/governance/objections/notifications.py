@@ -52,8 +52,8 @@ def list_objection_follow_up_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         objections.list_by_author(tx, person_id, ObjectionStatus.OVERRULED, ctx.inbox_limit),
     )
     for objection in objections.list_resolved_own(tx, person_id, MAX_OBJECTIONS_READ):
-        if amendment := versions.find_change_since_resolution(tx, objection):
-            yield cards.render_changed_text_notice(objection, amendment)
+        if text_change := versions.find_change_since_resolution(tx, objection):
+            yield cards.render_changed_text_notice(objection, text_change)
     for objection in objections.list_resolved_by(tx, person_id, ResponseDisposition.CHANGES, ctx.inbox_limit):
         if not _is_edited_since(tx, objection):
             yield cards.render_promised_edit_reminder(objection)
@@ -67,9 +67,9 @@ def list_edited_proposal_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     """Ask the caller whether an edit resolves their objection to a consensus poll, which it blocks until they say."""
     for objection in objections.list_open_on_edited_polls(ctx.tx, ctx.person_id, MAX_OBJECTIONS_READ):
         if objection.poll.method in CONSENSUS_METHODS and (
-            amendment := versions.find_change_since_last_word(ctx.tx, objection)
+            text_change := versions.find_change_since_last_word(ctx.tx, objection)
         ):
-            yield cards.render_edit_prompt(objection, amendment)
+            yield cards.render_edit_prompt(objection, text_change)
 
 
 def _is_edited_since(tx: UnitOfWork, objection: Objection) -> bool:

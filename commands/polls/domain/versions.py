@@ -60,7 +60,7 @@ class Version:
 
 
 @frozen
-class Amendment:
+class TextChange:
     """All that has changed since somebody cast a vote that no longer counts, or resolved their objection."""
 
     passages: tuple[Passage, ...]

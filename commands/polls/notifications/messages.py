@@ -147,7 +147,7 @@ def _render_announcement(context: MessageContext[UnitOfWork], ended_polls: list[
 
 
 def render_call_to_vote(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render a poll's row after its vote has started, an amendment or a last call.
+    """Render a poll's row after its vote has started, an edit or a last call.
 
     The result is None if the poll has ended since, or if a post with mentions has just shown the row.
     """

@@ -12,7 +12,7 @@ from commands.polls.domain.details import CallToVote, is_in_last_call
 from commands.polls.selectors.counts import list_awaited_groups
 from commands.polls.selectors.prospects import find_prospect_for_notice
 from commands.polls.selectors.reach import list_last_call_groups
-from commands.polls.selectors.versions import find_amendment
+from commands.polls.selectors.versions import find_change_since_vote
 from storage.audit import get_participant_name
 from storage.members import people
 from storage.polls import participation, poll_changes
@@ -75,7 +75,7 @@ def get_call_to_vote(
         changes=tx.read_once((CallToVote, poll_ids), list_changes)[poll.id] if has_news else (),
         silent_names=list_silent(tx, poll),
         voter=voter,
-        amendment=find_amendment(tx, poll, voter),
+        text_change=find_change_since_vote(tx, poll, voter),
         entered_by_name=get_participant_name(tx, poll.group_id, entered_by),
         prospect=find_prospect_for_notice(tx, poll, now),
     )

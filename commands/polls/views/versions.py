@@ -12,7 +12,7 @@ from bot.framework.calls import button_for
 from bot.i18n import Changed, LazyText, Quoted, Text, to_text
 from bot.rendering.phrases import format_name_or_placeholder, join_lines, join_sentences
 from commands.polls.commands.viewing import PollSectionChoice, ShowPoll
-from commands.polls.domain.versions import Amendment, Passage, Version
+from commands.polls.domain.versions import Passage, TextChange, Version
 from commands.polls.domain.votes import KEEP_CURRENT_VOTE_CHOICE
 from commands.polls.views import labels
 from storage.polls.poll_changes import PollChange
@@ -52,11 +52,11 @@ def make_keep_button(poll: Poll) -> Button:
     return labels.make_vote_button(poll, Text("Keep my vote"), choice=KEEP_CURRENT_VOTE_CHOICE)
 
 
-def make_confirmation_buttons(poll: Poll, amendment: Amendment | None) -> tuple[Button, ...]:
+def make_confirmation_buttons(poll: Poll, text_change: TextChange | None) -> tuple[Button, ...]:
     """Build a notification's buttons for a vote that can be kept. Changes that it cannot show must be read first."""
-    if amendment is None or not amendment.can_keep_vote:
+    if text_change is None or not text_change.can_keep_vote:
         return ()
-    if not fits_in_notification(amendment.passages):
+    if not fits_in_notification(text_change.passages):
         return (labels.make_read_button(poll),)
     return make_keep_button(poll), labels.make_vote_button(poll, Text("Change vote"), open_form=True)
 

@@ -18,7 +18,7 @@ _SETTINGS_BUTTON = button_for(Text("Settings"), UpdatePersonalSettings)
 
 def is_vote(item: InboxItem) -> bool:
     """Return whether an item asks for a vote."""
-    return item.policy.rank in (Rank.AMENDMENT, Rank.LAST_CALL, Rank.VOTE, Rank.QUICK_POLL, Rank.TIME_POLL)
+    return item.policy.rank in (Rank.TEXT_CHANGE, Rank.LAST_CALL, Rank.VOTE, Rank.QUICK_POLL, Rank.TIME_POLL)
 
 
 def find_welcome(items: Sequence[InboxItem | Paragraph]) -> InboxItem | None:
@@ -92,7 +92,7 @@ def _render_email_item(item: InboxItem, now: datetime) -> tuple[Block, ...]:
     elif item.detail and item.summary and not item.lead.args:  # Without a deadline, the lead introduces the text.
         body = Footnote(item.summary), title, item.note, item.detail
     else:
-        tone = Tone.WARNING if item.policy.rank in (Rank.AMENDMENT, Rank.LAST_CALL) else None
+        tone = Tone.WARNING if item.policy.rank in (Rank.TEXT_CHANGE, Rank.LAST_CALL) else None
         request = StatusLine(None, Text("{text}.", text=item.lead), tone)
         body = Footnote(item.news) if item.news else None, title, item.note, item.detail, request
     small_print = Footnote(item.small_print) if item.small_print else None

@@ -29,7 +29,7 @@ from commands.governance.objections.commands import (
     WithdrawObjection,
 )
 from commands.polls.commands.editing import EditPoll
-from commands.polls.domain.versions import Amendment, Passage
+from commands.polls.domain.versions import Passage, TextChange
 from commands.polls.views import versions
 from commands.polls.views.consensus import list_vote_buttons, list_ways_forward
 from commands.polls.views.edit_notices import LARGE_CHANGE_NOTICE
@@ -295,13 +295,13 @@ def render_promised_edit_reminder(objection: Objection) -> InboxItem:
     )
 
 
-def render_changed_text_notice(objection: Objection, amendment: Amendment) -> InboxItem:
+def render_changed_text_notice(objection: Objection, text_change: TextChange) -> InboxItem:
     """Render the inbox item that shows an author what has changed since they resolved their objection."""
     poll = objection.poll
-    latest = amendment.edits[-1]
-    difference = versions.format_difference(amendment.passages)
+    latest = text_change.edits[-1]
+    difference = versions.format_difference(text_change.passages)
     details = make_details_button(objection.poll)
-    if not versions.fits_in_notification(amendment.passages):
+    if not versions.fits_in_notification(text_change.passages):
         difference = LARGE_CHANGE_NOTICE
         details = versions.make_version_button(poll, poll.version_number)
     lead = Text("You can object again until {closes}", closes=ShortDateTime(poll.closes_at))
@@ -321,9 +321,9 @@ def render_changed_text_notice(objection: Objection, amendment: Amendment) -> In
     )
 
 
-def render_edit_prompt(objection: Objection, amendment: Amendment) -> InboxItem:
+def render_edit_prompt(objection: Objection, text_change: TextChange) -> InboxItem:
     """Render the inbox item that asks an author whether an edit resolves an objection that has no response."""
-    notice = render_changed_text_notice(objection, amendment)
+    notice = render_changed_text_notice(objection, text_change)
     resolve, _ = make_resolve_or_maintain_buttons(objection)
     return replace(
         notice,
