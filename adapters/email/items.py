@@ -53,11 +53,11 @@ class EmailItemBuilder:
         return EmailItem(row, self._make_url(show) if show else self.personal_url, self._make_links(row.buttons))
 
     def make_answer_links(self, buttons: Sequence[Button]) -> list[tuple[LazyText, str]]:
-        """Link the buttons of an only item. Each answer opens its page, so no further button has to."""
+        """Link the buttons of an only item. Each answer opens its page, so no button after the first has to."""
         if any(button.path in OBJECTOR_ANSWER_PATHS for button in buttons):
             return [(Text("Read and answer"), self.personal_url)]
-        answers = [button for button in buttons if not button.path.endswith(" show")]
-        return self._make_links(answers or buttons)
+        answers = [button for button in buttons[1:] if not button.path.endswith(" show")]
+        return self._make_links([*buttons[:1], *answers])
 
     def _make_links(self, buttons: Sequence[Button]) -> list[tuple[LazyText, str]]:
         """Return the label and URL of each button that runs a command."""

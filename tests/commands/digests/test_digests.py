@@ -313,7 +313,7 @@ async def test_notices_do_not_need_the_reader(world: World) -> None:
     await ana.send("/member role @ben facilitator")
     await ana.send("/member add @zoe")
     for reader, notice in ((ben, "Your role in Tea"), (world.get_actor("zoe"), "Welcome to Tea")):
-        assert f"Nothing needs you\n{notice}" in (await reader.send("/inbox")).text
+        assert f"For your information\n{notice}" in (await reader.send("/inbox")).text
         assert "Nothing needs you" in (await reader.send("/digest show")).text
 
 

@@ -68,7 +68,7 @@ def render_inbox(
         is_page: Whether it is for a web page.
     """
     offset = (page - 1) * PAGE_SIZE
-    blocks: list[Block] = [Heading(format_inbox_title(sum(not item.is_informational for item in items)))]
+    blocks: list[Block] = [_make_heading(items)]
     if not items and not groups:  # Introduce the bot to a newcomer.
         blocks = [Heading(Text("Convenor")), Paragraph(_INTRODUCTION)]
     addresses: dict[int | None, str] = {group.group_id: group.address for group in groups}
@@ -110,10 +110,9 @@ def render_home(
     """
     if not items and not groups:
         return Reply.from_text(_INTRODUCTION, *filter(None, (join_button,)))
-    count = sum(not item.is_informational for item in items)
     blocks: list[Block] = [
         ButtonRow([*(replace(first, style=ButtonStyle.PRIMARY) for first in buttons[:1]), *buttons[1:]]),
-        Heading(format_inbox_title(count)),
+        _make_heading(items),
         *_render_rows(items[:PAGE_SIZE], now),
         *_render_next_page(len(items), 1),
     ]
@@ -125,6 +124,11 @@ def render_home(
     manage = button_for(Text("Manage group"), ShowManageMenu) if any(group.is_coordinator for group in groups) else None
     footer = button_for(Text("Settings"), UpdatePersonalSettings), button_for(Text("Help"), ShowHelp), manage
     return Reply.from_parts(blocks, ButtonRow(footer))
+
+
+def _make_heading(items: Sequence[InboxItem]) -> Heading:
+    count = sum(not item.is_informational for item in items)
+    return Heading(Text("For your information") if items and not count else format_inbox_title(count))
 
 
 def _render_rows(items: Sequence[InboxItem], now: datetime) -> Iterator[Block]:
