@@ -67,7 +67,7 @@ class DigestContent:
     key_dates: tuple[SummaryItem, ...] = ()
     upcoming: tuple[SummaryItem, ...] = ()
     """Open polls and other deadlines."""
-    has_news: bool
+    has_news: bool = False
     """Whether it is worth sending. A standing warning alone is not."""
 
     @property
