@@ -37,7 +37,7 @@ from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.engine.outbox import JobType
 from storage.members import memberships
-from storage.polls import pending_outcomes
+from storage.polls import pending_outcomes, polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -136,10 +136,13 @@ def _supersede_replaced_record(ctx: Context, poll: Poll) -> None:
     """Supersede the final record that a poll corrects, if there is one and the correction has been adopted."""
     if poll.agreement is None or poll.agreement.replaced_poll_id is None:
         return
-    earlier = decisions.find_for_poll(ctx.tx, poll.agreement.replaced_poll_id)
+    replaced_id = poll.agreement.replaced_poll_id
     later = decisions.find_for_poll(ctx.tx, poll.id)
-    if earlier and earlier.is_in_force and later and later.is_adopted:
-        mark_superseded(ctx, earlier, later)
+    # A withdrawn correction can be restored beside a newer one. Only the last to be adopted stays in force.
+    for poll_id in (replaced_id, *(other.id for other in polls.list_corrections(ctx.tx, poll.group_id, replaced_id))):
+        earlier = decisions.find_for_poll(ctx.tx, poll_id)
+        if earlier and earlier.is_in_force and later and later.is_adopted and earlier.number < later.number:
+            mark_superseded(ctx, earlier, later)
 
 
 def _add_decision(ctx: Context, poll: Poll, number: int, seq: int, *, is_adopted: bool = True) -> Decision:

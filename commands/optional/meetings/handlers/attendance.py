@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.params import PersonRef
@@ -21,8 +23,11 @@ router = CommandRouter(Meeting)
 
 def undo_attendance_list(ctx: Context, saved: attendance.AttendanceChange) -> Reply:
     """Undo a list of attendees or apologies."""
-    attendance.undo_list(ctx, get_meeting(ctx, saved.meeting_key, is_key=True), saved)
-    return Reply.from_text(Text("The attendance list has been restored."))
+    meeting = get_meeting(ctx, saved.meeting_key, is_key=True)
+    before = attendance.load_values(ctx, meeting)
+    attendance.undo_list(ctx, meeting, saved)
+    reply = Reply.from_text(Text("The attendance list has been restored."))
+    return confirmations.add_record_notices(reply, *attendance.correct_open_records(ctx, meeting, before))
 
 
 @router.command(
@@ -44,14 +49,14 @@ def record_rsvp_or_attendance(ctx: Context, command: SendRsvp) -> Reply:
         )
     persons = attendance.list_named_people(ctx, command)
     attendance.validate_guest_names(persons)
+    before = attendance.load_values(ctx, meeting)
     if len(persons) < 2 and not command.complete:
-        return _record_response(ctx, meeting, response, next(iter(persons), None))
-    names, unchanged, change = attendance.record_list(ctx, command, persons)
-    next_steps = minutes_text.make_write_up_buttons(meeting)[1:] if meeting.ended_at else ()
-    buttons = (*make_undo_buttons(ctx, SendRsvp, change), *next_steps)
-    return confirmations.render_attendance_saved(
-        response, names, unchanged, buttons, public=ctx.group.public_from is not None
-    )
+        reply = _record_response(ctx, meeting, response, next(iter(persons), None))
+    else:
+        reply = _record_list(ctx, command, persons)
+    is_own_apology = response is RsvpResponse.APOLOGIES and not ctx.is_undo and attendance.includes_caller(ctx, persons)
+    records = attendance.correct_open_records(ctx, meeting, before, is_own_apology=is_own_apology)
+    return confirmations.add_record_notices(reply, *records)
 
 
 @router.command(
@@ -62,6 +67,15 @@ def record_rsvp_or_attendance(ctx: Context, command: SendRsvp) -> Reply:
 def send_apologies(ctx: Context, command: SendApologies) -> Reply:
     """Record the caller's apologies for a meeting."""
     return record_rsvp_or_attendance(ctx, SendRsvp(meeting=command.meeting, answer=RsvpResponse.APOLOGIES))
+
+
+def _record_list(ctx: Context, command: SendRsvp, persons: Sequence[PersonRef]) -> Reply:
+    names, unchanged, change = attendance.record_list(ctx, command, persons)
+    next_steps = minutes_text.make_write_up_buttons(command.meeting)[1:] if command.meeting.ended_at else ()
+    buttons = (*make_undo_buttons(ctx, SendRsvp, change), *next_steps)
+    return confirmations.render_attendance_saved(
+        command.answer, names, unchanged, buttons, public=ctx.group.public_from is not None
+    )
 
 
 def _record_response(ctx: Context, meeting: Meeting, response: RsvpResponse, who: PersonRef | None) -> Reply:

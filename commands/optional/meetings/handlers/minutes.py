@@ -41,7 +41,7 @@ def strike_or_restore_note(ctx: Context, command: commands.StrikeMinuteNote) -> 
     return Reply(minutes_text.render_note_struck(command.meeting, command.note, note, can_undo=not ctx.is_undo))
 
 
-@router.command(guards={"meeting": permissions.require_draft_minutes})
+@router.command(guards={"meeting": minutes.require_approvable})
 def approve_minutes(ctx: Context, command: commands.ApproveMinutes) -> Reply:
     """Mark a meeting's minutes as approved, in the caller's name."""
     minutes.approve_minutes(ctx, command.meeting)

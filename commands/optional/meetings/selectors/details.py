@@ -95,7 +95,10 @@ def list_correction_buttons(ctx: Context, minutes: MinutesView) -> Sequence[Butt
         attendee.participant_number == ctx.membership.participant_number for attendee in minutes.attendees
     )
     corrections = minutes_text.make_correction_buttons(
-        meeting, was_present=was_present, can_strike=bool(get_notes_caller_can_strike(ctx, meeting))
+        meeting,
+        was_present=was_present,
+        can_strike=bool(get_notes_caller_can_strike(ctx, meeting)),
+        can_approve=not minutes.open_records,
     )
     can_edit = permissions.can_manage_meeting(ctx, meeting) and meeting.approved_at is None
     edit = (replace(cards.make_edit_button(meeting), label=Text("Edit meeting")),) if can_edit else ()

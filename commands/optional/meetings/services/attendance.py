@@ -5,10 +5,11 @@ Attendance is never inferred from a vote.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Final
 
+from bot.domain.members import Role
 from bot.errors import CommandError, invalid_argument_error, permission_denied_error
 from bot.framework.params import PersonRef
 from bot.framework.permissions import membership_required_error
@@ -21,6 +22,7 @@ from commands.common.context import Context
 from commands.optional.meetings import permissions
 from commands.optional.meetings.commands import MAX_GUEST_NAME_LENGTH, RequestToSpeak, SendRsvp
 from commands.polls.selectors.records import EVERYBODY_KEYWORDS
+from commands.polls.services.editing.records import remove_attendees
 from storage import audit
 from storage.account import delivery_log
 from storage.db.normalize import normalize_name
@@ -28,6 +30,9 @@ from storage.members import memberships, people
 from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Attendance, Meeting, MeetingStatus, RsvpResponse
+from storage.polls import agreements, polls
+from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
 
 DAILY_GUEST_ADDITION_QUOTA: Final = DailyQuota(
     member_limit=100,
@@ -101,7 +106,8 @@ class AttendanceChange:
     after: dict[ParticipantNumber, AttendanceValues]
 
 
-def _load_values(ctx: Context, meeting: Meeting) -> dict[ParticipantNumber, AttendanceValues]:
+def load_values(ctx: Context, meeting: Meeting) -> dict[ParticipantNumber, AttendanceValues]:
+    """Return each participant's entry on a meeting's list."""
     rows = meetings.list_attendance(ctx.tx, meeting.id)
     return {row.participant_number: (row.rsvp, row.arrived_at, row.marked_by_number) for row in rows}
 
@@ -123,7 +129,7 @@ def record_list(
         The names that were recorded, the names whose entry the caller may not change, and the state for Undo.
     """
     meeting = command.meeting
-    before = _load_values(ctx, meeting)
+    before = load_values(ctx, meeting)
     distinct = {who.membership_id or normalize_name(who.name): who for who in persons}
     listed = dict(get_or_add_attendee(ctx, meeting, who) for who in distinct.values())
     responses = {
@@ -133,7 +139,7 @@ def record_list(
     }
     responses |= dict.fromkeys(listed, command.answer)
     refused = [number for number, response in responses.items() if not _try_response(ctx, meeting, number, response)]
-    after = {number: values for number, values in _load_values(ctx, meeting).items() if values != before.get(number)}
+    after = {number: values for number, values in load_values(ctx, meeting).items() if values != before.get(number)}
     names = audit.get_participant_names(ctx.tx, meeting.group_id)
     return (
         [names[number] for number in listed if number not in refused],
@@ -159,7 +165,7 @@ def _try_response(ctx: Context, meeting: Meeting, participant: ParticipantNumber
 def undo_list(ctx: Context, meeting: Meeting, saved: AttendanceChange) -> None:
     """Restore the entries that a list changed, except those that somebody has changed since."""
     permissions.require_minutes_editable(ctx, meeting)
-    for number, values in _load_values(ctx, meeting).items():
+    for number, values in load_values(ctx, meeting).items():
         if values != saved.after.get(number):
             continue
         rsvp, arrived_at, marked_by = saved.before[number] or (None, None, None)
@@ -170,6 +176,42 @@ def undo_list(ctx: Context, meeting: Meeting, saved: AttendanceChange) -> None:
         elif saved.before[number] is None:  # A blank response would announce a change of the meeting.
             ctx.tx.delete(ctx.tx.get_one(Attendance, (meeting.id, number)))
     delivery_log.schedule_participant_notification_planning(ctx.tx, meeting.group_id, [*saved.after], ctx.now)
+
+
+def correct_open_records(
+    ctx: Context,
+    meeting: Meeting,
+    before: Mapping[ParticipantNumber, AttendanceValues],
+    *,
+    is_own_apology: bool = False,
+) -> tuple[list[Poll], list[Poll]]:
+    """Take whoever has been taken off a meeting's list since `before` off its open records too.
+
+    Nobody is added to a record. That would add agreement, which members must be told of.
+    With `is_own_apology`, the caller is taken off the records even if the meeting never listed them.
+
+    Returns:
+        The records that changed, and those that lack a member who has been added to the list.
+    """
+    records = polls.list_agreed_in_meeting(ctx.tx, meeting.group_id, meeting.number)
+    records = [poll for poll in records if poll.state == PollStatus.OPEN]
+    if not records:
+        return [], []
+    rows = {row.participant_number: row for row in meetings.list_attendance(ctx.tx, meeting.id)}
+    arrivals = {number: arrived_at for number, (_, arrived_at, _) in before.items() if arrived_at}
+    added = {number for number, row in rows.items() if row.arrived_at and not row.participant.is_guest} - {*arrivals}
+    removed = {number: arrived_at for number, arrived_at in arrivals.items() if not rows[number].arrived_at}
+    # Undo and observers only take back their own entry, which says nothing about a record that is older.
+    is_retraction = ctx.is_undo or ctx.membership.role is Role.OBSERVER
+    changed = []
+    for poll in records:
+        written_at = poll.edited_at or poll.opens_at
+        numbers = {number for number, arrived_at in removed.items() if arrived_at <= written_at or not is_retraction}
+        if is_own_apology:
+            numbers.add(ctx.membership.participant_number)
+        if remove_attendees(ctx, poll, numbers):
+            changed.append(poll)
+    return changed, [poll for poll in records if added - agreements.get_attendee_numbers(ctx.tx, poll.id)]
 
 
 def get_or_add_attendee(ctx: Context, meeting: Meeting, who: PersonRef | None) -> tuple[ParticipantNumber, str]:
@@ -231,6 +273,11 @@ def _require_can_name_others(ctx: Context, meeting: Meeting) -> None:
         raise permission_denied_error(
             Text("Only facilitators can confirm attendance or send apologies on behalf of others.")
         )
+
+
+def includes_caller(ctx: Context, persons: Sequence[PersonRef]) -> bool:
+    """Return whether a command is about the member who sends it, as it is if it names nobody."""
+    return not persons or any(_is_caller(who) or who.membership_id == ctx.membership.id for who in persons)
 
 
 def _is_caller(who: PersonRef) -> bool:

@@ -94,6 +94,14 @@ def strike_or_restore_note(ctx: Context, command: StrikeMinuteNote) -> MinuteNot
     return target
 
 
+def require_approvable(ctx: Context, meeting: Meeting) -> None:
+    """Check that a meeting has draft minutes, and that none of their records can still be disputed."""
+    permissions.require_draft_minutes(ctx, meeting)
+    draft = minutes.compile_minutes(ctx.registry, ctx.tx, meeting)
+    if draft.open_records:
+        raise CommandError(draft.format_status())
+
+
 def approve_minutes(ctx: Context, meeting: Meeting) -> None:
     """Approve and store a meeting's minutes, and add their hash to the audit log.
 

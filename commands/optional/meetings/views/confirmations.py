@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
@@ -12,13 +13,14 @@ from bot.domain.members import GroupProfile
 from bot.errors import ErrorCode
 from bot.framework.buttons import make_continue_button
 from bot.framework.calls import button_for, by_number, undo_buttons_for
-from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text
+from bot.i18n import Bold, LazyText, Plural, ShortDateTime, Text, join_and
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import format_name_or_placeholder, join_sentences, join_with_overflow_count
 from commands.common.delivery.forecast import Forecast
 from commands.optional.meetings.commands import DEFAULT_DURATION_MINUTES, CancelMeeting, SendRsvp
 from commands.optional.meetings.views import cards, minutes_text
 from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, RsvpResponse
+from storage.polls.polls import Poll
 
 _MAX_NAMES = 20
 
@@ -90,6 +92,19 @@ def render_attendance_saved(
         StatusLine(None, warning, Tone.WARNING) if warning else None,
         ButtonRow(buttons),
     )
+
+
+def add_record_notices(reply: Reply, changed: Sequence[Poll], incomplete: Sequence[Poll]) -> Reply:
+    """Say, above a reply's buttons, what a change of attendance means for the meeting's open records."""
+    notices = []
+    if changed:
+        ids = join_and(*(poll.short_id for poll in changed))
+        notices.append(Paragraph(Text("Also taken off the list of those present in {records}.", records=ids)))
+    if incomplete:
+        ids = join_and(*(poll.short_id for poll in incomplete))
+        notices.append(Paragraph(Text("Nobody was added to {records}. For that, edit the record.", records=ids)))
+    buttons = [block for block in reply.blocks if isinstance(block, ButtonRow)]
+    return replace(reply, blocks=(*(block for block in reply.blocks if block not in buttons), *notices, *buttons))
 
 
 def format_edit(before: MeetingSnapshot, meeting: Meeting, group: GroupProfile) -> LazyText:

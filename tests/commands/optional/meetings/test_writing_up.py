@@ -190,11 +190,12 @@ async def test_past_meeting_is_corrected_and_takes_the_records_of_its_day(world:
     assert "Rent the hall" not in (await cleo.send("/minutes")).text
     assert not (await ben.click("Undo")).posts
     await ben.send('/meeting edit M-1 08:00 about:"Plenary"')
+    await world.advance(days=4)
     await ana.send("/minutes approve M-1 confirmed:yes")
     await ben.click("Undo", expect="refusal")
     await ben.send('/meeting edit M-1 about:"Late"', expect="refusal")
     minutes = (await ben.send("/minutes")).text
-    for expected in ("Plenary", "30 November 2026, 08:00", "Rent the hall", "2 of 4"):
+    for expected in ("Plenary", "30 November 2026, 08:00", "Rent the hall", "4 of 4"):
         assert expected in minutes
 
 
