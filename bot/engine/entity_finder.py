@@ -209,7 +209,7 @@ def infer_omitted_entity_id(
     candidates: Sequence[Suggestion] = ()
     if param.required:
         candidates = _list_suitable(ctx, prepared) or _list_allowed(ctx, prepared, lookup)
-    implied = candidates if signature.command.read_only else _list_implied(ctx, prepared, lookup)
+    implied = _list_implied(ctx, prepared, lookup) or (candidates if signature.command.read_only else ())
     if len(implied) != 1:
         # In `action cancel "Book the room"` the text may be meant as the action's name, and not as the reason.
         has_text = any(signature.params_by_name[name].needs_quotes for name in prepared.raw_arguments)

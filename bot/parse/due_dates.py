@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.dates.timezones import is_end_of_day, move_local_time
-from bot.errors import past_date_error
+from bot.dates.timezones import is_end_of_day, move_local_time, to_local_date
+from bot.errors import invalid_argument_error, past_date_error
 from bot.framework.context import CommandContext
-from bot.framework.hooks import meeting_dates_hook
+from bot.framework.hooks import next_meeting_start_hook
+from bot.i18n import Text
+from bot.parse.matchers import is_next_meeting
 from bot.ports.store import T
 
 
@@ -31,6 +33,19 @@ def resolve_due_date(ctx: CommandContext[T], field: str, requested: datetime, ti
 
 def find_next_meeting_start(ctx: CommandContext[T]) -> datetime | None:
     """Return the start of the group's next meeting that has not begun."""
-    get_dates = ctx.registry.find_hook(meeting_dates_hook)
-    starts = get_dates(ctx.tx, ctx.group, ctx.now) if get_dates and ctx.membership_or_none else {}
-    return min(starts, default=None)
+    find_start = ctx.registry.find_hook(next_meeting_start_hook)
+    return find_start(ctx) if find_start and ctx.membership_or_none else None
+
+
+def replace_next_meeting(ctx: CommandContext[T], text: str, field: str, *, date_only: bool = False) -> str:
+    """Replace the phrase "next meeting" by that meeting's start or day. Return any other text unchanged.
+
+    Raises:
+        CommandError: No meeting is scheduled.
+    """
+    if not is_next_meeting(text):
+        return text
+    starts_at = find_next_meeting_start(ctx)
+    if starts_at is None:
+        raise invalid_argument_error(field, Text("No meeting is scheduled. Enter a date instead."))
+    return (to_local_date(starts_at, ctx.locale.timezone) if date_only else starts_at).isoformat()

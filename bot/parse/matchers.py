@@ -79,22 +79,29 @@ def get_max_words(*params: Param) -> int:
     return 2 * MAX_WORDS_PER_VALUE if has_several_dates else MAX_WORDS_PER_VALUE
 
 
-def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False) -> str | None:
+def match_value(
+    param: Param, tokens: Sequence[Token], *, is_named: bool = False, is_set_off: bool = False
+) -> str | None:
     """Return the tokens as an argument for a parameter, or None if they are not a value of its type.
 
     Args:
         param: The parameter whose syntax applies.
         tokens: Unquoted words, or a single quoted text.
         is_named: Whether the parameter's name precedes them.
+        is_set_off: Whether they cannot be part of a text, because the line's texts are in quotes.
     """
     kind = param.type
     if (tokens[1:] or tokens[0].name) and any(token.is_quoted for token in tokens):
         return None
     if (is_named or param.required) and len(tokens) == 1 and is_clearing(tokens[0].value, kind):
         return tokens[0].value
+    phrase = join_tokens_unquoted(tokens).rstrip(_TRAILING)
+    if _accepts_next_meeting(param) and is_next_meeting(phrase):
+        # In running text, the words may belong to the text: "Plan the next meeting".
+        is_marked = is_named or phrase.startswith(("by ", "until "))
+        return phrase if is_marked or is_set_off else None
     if isinstance(kind, EntityParam) and param.syntax is not ValueSyntax.PEOPLE:
         return _match_ids(kind, tokens)
-    phrase = join_tokens_unquoted(tokens).rstrip(_TRAILING)
     if _is_listed_value(param, phrase):
         return phrase
     if param.syntax is ValueSyntax.PEOPLE:
@@ -105,6 +112,16 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     if param.is_date:
         return phrase if _is_date_value(param, phrase, is_named=is_named) else None
     return phrase if _is_simple_value(param, phrase) else None
+
+
+def _accepts_next_meeting(param: Param) -> bool:
+    match param.type:
+        case DateTimeParam() as kind:
+            return kind.accepts_next_meeting
+        case EntityParam() as entity:
+            return entity.kind == "meeting"
+        case _:
+            return param.syntax is ValueSyntax.SCHEDULE
 
 
 def _is_listed_value(param: Param, phrase: str) -> bool:
@@ -169,8 +186,6 @@ def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
         is_date(phrase)
         or (kind.is_past and (find_weekday(phrase) is not None or find_days_ago(phrase) is not None))
         or (kind.allow_past and parse_time_range(replace_past_day(phrase, ARBITRARY_REFERENCE_TIME.date())))
-        # Without a name or "by", the words belong to the text: "Plan the next meeting".
-        or (kind.allow_next_meeting and (is_named or phrase.startswith("by ")) and is_next_meeting(phrase))
         or (kind.rescheduled_attribute and is_reschedule_phrase(phrase))
         or (kind.multiple and split_time_list(phrase))
         or ((kind.duration or kind.allow_recurrence) and is_recurrence(phrase))

@@ -52,6 +52,7 @@ from bot.parse.dates import (
     parse_datetime_argument,
     parse_instant,
 )
+from bot.parse.due_dates import replace_next_meeting
 from bot.parse.matchers import split_time_list
 from bot.parse.series import apply_series_phrase, get_next_occurrence, make_series
 from bot.parse.values import ArgumentConversionError, validate_duration
@@ -190,6 +191,7 @@ def parse_schedule(
     """
     locale = ctx.locale
     now = ctx.now
+    text = replace_next_meeting(ctx, text, "when")
     try:
         due = parse_datetime_argument(text, locale, now, DayBoundary.START)
     except ArgumentConversionError as error:

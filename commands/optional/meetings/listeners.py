@@ -21,7 +21,7 @@ from commands.optional.meetings import notifications
 from commands.optional.meetings.domain import timing
 from commands.optional.meetings.selectors.details import describe_meeting
 from commands.optional.meetings.selectors.meetings import find_time_to_schedule, get_meeting, get_meeting_details
-from commands.optional.meetings.services import cancellation, rescheduling, scheduling
+from commands.optional.meetings.services import rescheduling, scheduling
 from commands.optional.meetings.views import minutes_text
 from commands.polls.domain.events import TimeChoiceUndone
 from storage import audit
@@ -80,7 +80,7 @@ def cancel_meeting_of_reopened_poll(ctx: Context, event: TimeChoiceUndone) -> No
     if meeting.state != MeetingStatus.PLANNED:
         raise undo_conflict_error()
     notifications.retract_announcement(ctx, meeting)
-    cancellation.save_cancellation(ctx, meeting)
+    scheduling.save_cancellation(ctx, meeting)
 
 
 def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> Text | None:
@@ -95,7 +95,7 @@ def reschedule_for_holiday(ctx: Context, event: GroupHolidayChanged) -> Text | N
         after = rescheduling.fit_to_series(ctx, meeting, meeting.series)
         if after is None:
             notifications.notify_schedule_change(ctx, meeting)
-            cancellation.save_cancellation(ctx, meeting)
+            scheduling.save_cancellation(ctx, meeting)
             meeting.resumes_after = ctx.now
             cancelled.append(meeting.short_id)
         elif after.occurrence_at != meeting.occurrence_at:

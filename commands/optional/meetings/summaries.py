@@ -34,7 +34,7 @@ def get_meeting_dates(tx: UnitOfWork, group: GroupProfile, now: datetime) -> dic
     """Return the numbers of the next meetings by their start, in order. Later ones of a series have None."""
     dates: dict[datetime, int | None] = {}
     for meeting in meetings.list_upcoming(tx, group.id, _MAX_MEETING_DATES):
-        if meeting.series is None:
+        if meeting.series is None or meeting.began_at:  # One in progress has handed its series on.
             continue
         after = max(meeting.series.get_period_end(meeting.occurrence_at, group.timezone), meeting.ends_at, now)
         for _ in range(_MAX_MEETING_DATES):
@@ -98,9 +98,8 @@ def count_held_meetings(context: SummaryContext[UnitOfWork]) -> int:
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:
     """Yield the recurring meetings."""
-    for meeting in meetings.list_upcoming(tx, group.id, timing.MAX_PLANNED_MEETINGS) + meetings.list_interrupted(
-        tx, group.id
-    ):
+    upcoming = meetings.list_upcoming(tx, group.id, timing.MAX_PLANNED_MEETINGS)
+    for meeting in (*(row for row in upcoming if not row.began_at), *meetings.list_interrupted(tx, group.id)):
         if meeting.series:
             label = Text("Meeting {id}", id=meeting.short_id)
             yield GroupSeries(label=label, title=meeting.title, series=meeting.series, timezone=group.timezone)

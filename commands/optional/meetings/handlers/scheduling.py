@@ -87,6 +87,7 @@ def undo_meeting_change(ctx: Context, saved: MeetingChange) -> Reply:
 @router.command(
     guards={"meeting": permissions.require_can_edit},
     customize_form=forms.prefill_edit_form,
+    is_implied_target=permissions.is_in_session,
     suggestion_filters={"meeting": lambda ctx, meeting: meeting.ended_at is None},
     undo=undo_meeting_change,
 )
@@ -95,7 +96,11 @@ def edit_meeting(ctx: Context, command: commands.EditMeeting) -> Reply:
     return _confirm_edit(ctx, command.meeting, rescheduling.edit_meeting(ctx, command))
 
 
-@router.command(guards={"meeting": permissions.require_can_edit_series}, customize_form=forms.customize_series_form)
+@router.command(
+    guards={"meeting": permissions.require_can_edit_series},
+    customize_form=forms.customize_series_form,
+    is_implied_target=permissions.is_in_session,
+)
 def edit_meeting_series(ctx: Context, command: commands.EditMeetingSeries) -> Reply:
     """Change, skip or pause the dates of a recurring meeting."""
     if ctx.is_typed_command and not command.edited_series_fields:
@@ -106,6 +111,7 @@ def edit_meeting_series(ctx: Context, command: commands.EditMeetingSeries) -> Re
 @router.command(
     guards={"meeting": permissions.require_can_cancel},
     customize_form=forms.customize_cancel_form,
+    is_implied_target=permissions.is_in_session,
     undo=undo_meeting_change,
 )
 def cancel_meeting(ctx: Context, command: commands.CancelMeeting) -> Reply:

@@ -11,6 +11,7 @@ from bot.framework.pagination import require_page_exists
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from commands.common.context import Context
+from commands.optional.meetings import permissions
 from commands.optional.meetings.commands import (
     AddAgendaItem,
     ListMeetings,
@@ -21,13 +22,14 @@ from commands.optional.meetings.commands import (
 from commands.optional.meetings.selectors import details
 from commands.optional.meetings.views import cards
 from storage.optional.meetings import meetings
+from storage.optional.meetings.meetings import Meeting
 
-router = CommandRouter()
+router = CommandRouter(Meeting)
 
 MEETINGS_PER_PAGE = 20
 
 
-@router.command()
+@router.command(is_implied_target=permissions.is_in_session)
 def show_meeting(ctx: Context, command: ShowMeeting) -> Reply:
     """Show a meeting's agenda, current state, minutes or cancellation, depending on its status."""
     return details.describe_meeting(ctx, command.meeting, command.section)
@@ -46,10 +48,11 @@ def show_agenda(ctx: Context, command: ShowAgenda) -> Reply:
 
 @router.command()
 def show_latest_minutes(ctx: Context, command: ShowLatestMinutes) -> Reply:
-    """Show the minutes of the given or most recent meeting. One that has not ended shows its agenda."""
+    """Show the minutes of the given, current or last meeting. One that has not ended shows its agenda."""
     if command.meeting:
         return details.describe_meeting(ctx, command.meeting)
-    for meeting in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.visible_since):
+    running = (row for row in meetings.list_running(ctx.tx, ctx.group.id) if row.planned_at >= ctx.visible_since)
+    for meeting in (*running, *meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.visible_since)):
         return details.describe_meeting(ctx, meeting)
     raise CommandError(Text("There are no minutes yet. Minutes are created when a meeting is adjourned."))
 

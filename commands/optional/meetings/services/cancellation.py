@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from bot.errors import CommandError
-from bot.framework.events import MeetingDatesChanged
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.optional.meetings import notifications
@@ -12,8 +11,6 @@ from commands.optional.meetings.selectors import minutes
 from commands.optional.meetings.services import scheduling, undoing
 from commands.optional.meetings.services.undoing import MeetingChange
 from commands.optional.meetings.views import cards, minutes_text
-from storage import audit
-from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus
 
@@ -32,7 +29,7 @@ def cancel_meeting(ctx: Context, command: CancelMeeting) -> tuple[MeetingChange,
         notifications.retract_announcement(ctx, meeting)
     else:
         notifications.notify_schedule_change(ctx, meeting)
-    save_cancellation(ctx, meeting, command.reason)
+    scheduling.save_cancellation(ctx, meeting, command.reason)
     upcoming = None if command.series else scheduling.schedule_next_in_series(ctx, meeting)
     return undoing.make_change(ctx, before, meeting, rsvps, upcoming), upcoming
 
@@ -52,20 +49,13 @@ def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> tuple[MeetingCha
         text = Text("This meeting has ended. To cancel the whole series, choose its next meeting.")
         raise CommandError(text, buttons=(cards.make_meeting_list_button(meeting),))
     before = MeetingSnapshot.model_validate(meeting)
-    save_cancellation(ctx, meeting, command.reason)
-    upcoming = None if has_ended or command.series else scheduling.schedule_next_in_series(ctx, meeting)
-    change = undoing.make_change(ctx, before, meeting, None, upcoming)
+    scheduling.save_cancellation(ctx, meeting, command.reason)
+    if command.series:
+        meeting.resumes_after = None
+        if following := meetings.find_following(ctx.tx, meeting):
+            scheduling.save_cancellation(ctx, following, command.reason)
+    upcoming = None if has_ended else scheduling.announce_following(ctx, meeting)
+    change = undoing.make_change(ctx, before, meeting, None)
     for item in agenda_items.list_for_meeting(ctx.tx, meeting.id):
         item.taken_up_at = None
     return change, upcoming
-
-
-def save_cancellation(ctx: Context, meeting: Meeting, reason: str = "") -> None:
-    """Mark a meeting as cancelled, log that, and remove its jobs."""
-    if meeting.state != MeetingStatus.ENDED:
-        meeting.resumes_after = None
-    meeting.state = MeetingStatus.CANCELLED
-    meetings.mark_changed(ctx.tx, meeting, ctx.now)
-    audit.log_event(ctx, MeetingAudit.CANCELLED, meeting, reason=reason)
-    ctx.emit_event(MeetingDatesChanged(meeting.group_id))
-    scheduling.schedule_meeting_jobs(ctx, meeting)

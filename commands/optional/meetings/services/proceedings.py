@@ -25,7 +25,7 @@ MINUTES_EMAIL_DELAY = timedelta(minutes=10)
 
 
 def begin_meeting(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
-    """Begin a meeting and freeze its agenda."""
+    """Begin a meeting, freeze its agenda, and add the next one of its series, so that business can be put off."""
     store_agenda_at_meeting_start(ctx, group, meeting)
     seq = audit.log_event(ctx, MeetingAudit.STARTED, meeting, actor=None)
     meeting.state = MeetingStatus.RUNNING
@@ -33,6 +33,7 @@ def begin_meeting(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
     meeting.began_seq = seq
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
     scheduling.schedule_meeting_jobs(ctx, meeting)
+    scheduling.schedule_next_in_series(ctx, meeting)
 
 
 def store_agenda_at_meeting_start(ctx: Context, group: GroupProfile, meeting: Meeting) -> None:
@@ -72,7 +73,7 @@ def take_up_item(ctx: Context, meeting: Meeting, item: AgendaItem) -> None:
 
 
 def adjourn_meeting(ctx: Context, meeting: Meeting) -> None:
-    """Adjourn a meeting, queue its minutes for email, and schedule the next one of its series."""
+    """Adjourn a meeting, queue its minutes for email, and announce the next one of its series."""
     tx = ctx.tx
     items = agenda_items.list_for_meeting(tx, meeting.id)
     speakers.clear_queue(tx, meeting.id)
@@ -93,7 +94,7 @@ def adjourn_meeting(ctx: Context, meeting: Meeting) -> None:
             item.taken_up_at = item.taken_up_at or ctx.now
     if not minutes.is_empty:
         delivery_log.schedule_email_only_notification_planning(tx, meeting.group_id, ctx.now + MINUTES_EMAIL_DELAY)
-    scheduling.schedule_next_in_series(ctx, meeting)
+    scheduling.announce_following(ctx, meeting)
 
 
 def resume_meeting(ctx: Context, meeting: Meeting) -> None:
