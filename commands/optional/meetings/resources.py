@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from functools import partial
 from typing import Final
 
-from bot.blocks import Button, Paragraph
+from bot.blocks import Block, Button, Footnote, Paragraph, Quote
 from bot.dates.timezones import to_local_date
 from bot.domain.schemas import PAGE_SIZE, CursorPage, make_series_details
 from bot.framework.calls import button_for
@@ -20,7 +20,7 @@ from commands.optional.meetings.schemas import MeetingFilters, MeetingListItem
 from commands.optional.meetings.selectors import agenda, details, in_session
 from commands.optional.meetings.selectors.agenda import AgendaEntry
 from commands.optional.meetings.selectors.minutes import compile_visible_minutes, get_notes_caller_can_strike
-from commands.optional.meetings.views import cards
+from commands.optional.meetings.views import cards, minutes_text
 from commands.optional.meetings.views.in_session import MAX_WAITING_SPEAKERS_NAMED_ON_CARD
 from storage.members.references import get_person_refs
 from storage.optional.meetings import agenda_items, meetings
@@ -160,18 +160,12 @@ def _describe_running(ctx: Context, meeting: Meeting) -> dict[str, object]:
 def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
     view = compile_visible_minutes(ctx, meeting)
     _, *parts, last = view.list_sections()
-    sections = [*(_make_section(ctx, part) for part in parts), _make_section(ctx, last, Text("Attendance"))]
-    corrections = [_make_section(ctx, part) for part in view.list_correction_sections()]
+    sections = [_make_section(ctx, part) for part in (*parts, *view.list_correction_sections())]
     minutes = schemas.Minutes(
         status_label=ctx.localize(view.format_status()),
-        parts=[
-            schemas.MinutesPart(title=ctx.localize(title), summary=ctx.localize(state), action=action)
-            for title, state, button in view.list_parts()
-            if meeting.approved_at is None
-            for action in list_allowed_actions(ctx, [button])
-        ],
+        times_label=ctx.localize(last) if parts else None,
         summary=ctx.localize(last if view.is_empty else view.format_summary()),
-        sections=corrections if view.is_empty else sections + corrections,
+        sections=sections if meeting.approved_at else _add_write_up_actions(ctx, meeting, sections),
         text=ctx.localize(view.format_full_text()),
     )
     buttons = [*details.list_correction_buttons(ctx, view)]
@@ -186,16 +180,38 @@ def _describe_cancelled(ctx: Context, meeting: Meeting) -> dict[str, object]:
     return {"actions": list_allowed_actions(ctx, buttons)}
 
 
-def _make_section(ctx: Context, part: LazyText, title: LazyText | None = None) -> schemas.MinutesSection:
+def _add_write_up_actions(
+    ctx: Context, meeting: Meeting, sections: Sequence[schemas.MinutesSection]
+) -> list[schemas.MinutesSection]:
+    """Give each part of draft minutes its button. An empty part is added if the caller can fill it in."""
+    written = {section.title: section for section in sections if section.is_part}
+    parts = []
+    for heading, button in zip(minutes_text.PART_HEADINGS, minutes_text.make_write_up_buttons(meeting), strict=True):
+        part = written.get(ctx.localize(heading)) or _make_section(ctx, heading)
+        action = next(iter(list_allowed_actions(ctx, [button])), None)
+        if action or part.title in written:
+            parts.append(part.model_copy(update={"action": action}))
+    return [*parts, *(section for section in sections if not section.is_part)]
+
+
+def _make_section(ctx: Context, part: LazyText) -> schemas.MinutesSection:
     """Convert a part of the minutes. They are stored as text, in which a bold first line is a heading."""
     lines = [*split_lines(part)]
-    if title is None and any(isinstance(arg, Bold) for arg in lines[0].args.values()):
-        title = lines.pop(0)
+    title = lines.pop(0) if any(isinstance(arg, Bold) for arg in lines[0].args.values()) else None
     return schemas.MinutesSection(
         title=ctx.localize(title) if title else None,
         lines=[*map(ctx.localize, lines)],
-        blocks=tuple(map(Paragraph, lines)),
+        blocks=tuple(block for line in lines for block in _render_line(line)),
+        is_part=title in (*minutes_text.PART_HEADINGS, minutes_text.CORRECTIONS_HEADING),
     )
+
+
+def _render_line(line: LazyText) -> tuple[Block, ...]:
+    """Render a line for a page, where a note keeps its paragraphs and lists."""
+    if note := minutes_text.split_note(line):
+        attribution, words = note
+        return Footnote(attribution), Quote(words, is_markdown=True)
+    return (Paragraph(line),)
 
 
 def _make_planned_item(ctx: Context, meeting: Meeting, number: int, entry: AgendaEntry) -> schemas.AgendaItem:

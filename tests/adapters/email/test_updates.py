@@ -81,7 +81,7 @@ async def test_email_only_group_gets_timely_updates_for_two_weeks(site: Site) ->
             assert parse_checkpoint(email["Convenor-Record"])
             assert not re.search("[0-9a-f]{64}", re.sub(r"http\S+", "", get_email_text(email)))
             assert 'href="/' not in get_html_body(email)
-    assert "New action item: “Write to the small harbours”" in get_email_text(six.get_email("Ben", "Minutes: "))
+    assert "Write to the small harbours" in get_email_text(six.get_email("Ben", "Minutes: "))
 
     week = six.emails["Ben"][-1]
     assert week["Subject"].startswith(f"Your week in {GROUP}")

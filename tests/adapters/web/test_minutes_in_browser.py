@@ -49,12 +49,13 @@ async def test_ordinary_member_enters_yesterdays_meeting(site: Site, browser: Br
         await click("Preview")
         await click("Add all 6")
         await click("Add notes")
-        await page.get_by_label("Note for the minutes").fill("The room was cold.")
+        await page.get_by_label("Note for the minutes").fill("The room was cold.\n- Bring coats")
         await click("Add note")
 
         minutes = await page.inner_text("#meeting")
         for expected in ("2 of 2 members", "Mary", "Rent the hall", "Meet monthly", "The room was cold."):
             assert expected in minutes
-        assert minutes.count("is assigned to") == 6
+        assert minutes.count("Write part") == 6
+        await expect(page.locator(".minutes li")).to_have_text("Bring coats")
         assert await measure_overflow(page) <= 0
         assert not await list_accessibility_violations(page)

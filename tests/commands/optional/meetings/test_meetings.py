@@ -62,16 +62,13 @@ async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World)
         "1. Adopt the budget? ⟦P-1⟧\nana responded to an objection: We add them\n2. Book the room ⟦A-1⟧\nben"
         " completed the action item" in minutes
     )
-    assert (
-        "school ⟦added by dan⟧\nNote 1 by cleo: The school is in June.\n> Dan asks for rooms.\nNew action"
-        " item: “Write" in minutes
-    )
+    assert "school ⟦added by dan⟧\nNote 1 by cleo: The school is in June.\n> Dan asks for rooms." in minutes
     assert "Any other business" not in minutes, "nobody came to it"
 
     assert "4 of 4 members attended" in (await dan.click("I attended")).get_post()
     await dan.send('/minutes add M-1 item:3 "I asked for beds"')
     copied = (await dan.send("/meeting show M-1 text")).text
-    assert "due Fri 4 Dec.\nNote 2 by dan: I asked for beds" in copied
+    assert "rooms.\nNote 2 by dan: I asked for beds" in copied
     await world.advance(days=15)
     await ana.send("/minutes approve M-1 confirmed:yes")
     assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.minutes_approved"
@@ -90,10 +87,8 @@ async def test_recurring_meeting_runs_without_interaction_and_survives_a_restart
         "the next one has its agenda"
     )
     minutes = (await ben.send("/meeting show M-1")).text
-    assert (
-        "There is no record of which agenda items were discussed.\n1. The budget ⟦added by ben⟧\n2. Any"
-        " other business\nana opened a poll, closing" in minutes
-    )
+    assert "Notes\nana opened a poll, closing" in minutes
+    assert "There is no record of which agenda items were discussed.\n1. The budget ⟦added by ben⟧" in minutes
     assert "The budget" not in (await ben.send("/meet")).text, "it was not left over"
     await world.advance(days=4)
     assert "Thu 10 Dec, 14:00 · " in (await ben.send("/digest show")).text

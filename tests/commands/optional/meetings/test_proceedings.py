@@ -53,7 +53,7 @@ async def test_chairing_a_meeting_takes_eight_clicks_and_one_sentence(world: Wor
     assert len(clicked) == 8, clicked
     minutes = (await dan.send("/minutes")).text
     assert (
-        "1. Adopt the budget? ⟦P-1⟧\nThe islands get a tenth. Agreed on Thu 3 Dec, as recorded by ana."
+        "Decisions\nThe islands get a tenth. Agreed on Thu 3 Dec, as recorded by ana."
         " It can be disputed until Tue 8 Dec." in minutes
     )
     assert "Chaired by ana." in minutes

@@ -53,17 +53,15 @@ async def test_w3c_working_group_call_produces_equivalent_minutes(world: World) 
     await noor.click("I attended")
 
     minutes = (await lena.send("/meeting show M-1 text")).text
-    _, summary, *parts, attendance = minutes.split("\n\n")
-    assert summary.count("New action item:") == 2
+    _, attendance, actions, _, *parts, _ = minutes.split("\n\n")
     assert "uma. 4 of 4 members attended.\nTechnical community: lena, noor, ravi and uma." in attendance
     assert [part.partition("\n")[0] for part in parts] == [
         f"{number}. {agenda_item}" for number, agenda_item in enumerate(AGENDA_ITEMS, 1)
     ]
-    actions = {part[0]: part.partition("New action item: ")[2] for part in parts if "New action" in part}
-    assert actions == {
-        "2": "“Correct the text about labels” is assigned to uma and due Wed 16 Dec.",
-        "5": "“Change how text becomes data” is assigned to uma and due Wed 16 Dec.",
-    }
+    assert actions.splitlines()[1:] == [
+        "Correct the text about labels · uma · Wed 16 Dec",
+        "Change how text becomes data · uma · Wed 16 Dec",
+    ]
 
 
 async def test_gnso_council_minutes_are_approved_after_two_weeks(world: World) -> None:
@@ -87,7 +85,7 @@ async def test_gnso_council_minutes_are_approved_after_two_weeks(world: World) -
 
     # Approved minutes no longer change, and the audit log holds their hash.
     approved = (await chair.send("/meeting show M-1 text")).text
-    assert "clerk and due 2027-01-07" in approved
+    assert "clerk · 2027-01-07" in approved
     (entry,) = await list_audit_facts(world, "meeting.minutes_approved")
     assert entry["sha256"] == audit_chain.hash_entry(approved)
     await world.get_actor("newcomer").send("/join government")

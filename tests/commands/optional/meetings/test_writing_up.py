@@ -283,7 +283,7 @@ async def test_ended_meeting_takes_an_agenda_until_approval(members: list[Actor]
     await ben.send("/agenda edit M-1 Venue position:1", expect="refusal")
 
     minutes = (await ben.send("/minutes")).text.replace(" ⟦added by ben⟧", "")
-    assert "1. Budget\n2. Venue\nNote 2 by ben: Too small.\n3. Logo\nNotes\nNote 1" in minutes
+    assert "Notes\nNote 1 by ben: It was cold.\n1. Budget\n2. Venue\nNote 2 by ben: Too small.\n3. Logo" in minutes
     await ana.send("/meet thursday 14:00")
     assert "Budget" not in (await ana.send("/agenda")).text
     await ben.send('/agenda add M-1 "Fees"')
@@ -325,7 +325,7 @@ async def test_past_meeting_takes_the_action_items_that_came_from_it(world: Worl
     await ben.send('/meet "Plenary" last thursday 14:00 confirmed:yes')
 
     minutes = (await ben.send("/minutes M-2")).text
-    assert minutes.count("New action item") == 2
+    assert not any(title in minutes for title in ("Too early", "From other minutes", "Unrelated"))
     assert all(title in minutes for title in ("In the call", "From the record"))
 
 
