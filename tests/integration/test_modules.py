@@ -367,7 +367,9 @@ async def test_pages_show_nothing_of_a_module_that_is_off(ana: Actor, world: Wor
         "/reports",
         "/settings",
     )
-    assert list_mentions({path: await fetch_page_as(ana, f"/{address}{path}") for path in paths}) == []
+    texts = {path: await fetch_page_as(ana, f"/{address}{path}") for path in paths}
+    texts[""] = texts[""].replace(" Meeting ", " ", 1)  # **New** always offers one.
+    assert list_mentions(texts) == []
 
 
 async def test_button_that_would_be_refused_is_removed(ana: Actor) -> None:
@@ -387,10 +389,17 @@ async def web_coordinator(site: Site) -> WebClient:
     return client
 
 
+async def test_new_meeting_leads_to_switching_the_module_on(web_coordinator: WebClient) -> None:
+    page = await web_coordinator.click("Meeting", await web_coordinator.get("/harmattan/"))
+    assert "Date and time" in (await web_coordinator.click("Switch on", page)).visible_text
+
+
 async def test_settings_page_switches_a_module(web_coordinator: WebClient) -> None:
     client = web_coordinator
     paths = ("", "ask/call", "ask/group.settings", "ask/action.add")
-    assert list_mentions({path: (await client.get(f"/harmattan/{path}")).visible_text for path in paths}) == []
+    texts = {path: (await client.get(f"/harmattan/{path}")).visible_text for path in paths}
+    texts[""] = texts[""].replace(" Meeting ", " ", 1)  # **New** always offers one.
+    assert list_mentions(texts) == []
     page = await client.click("Meetings", await client.get("/harmattan/settings/modules"))
     assert "Modules changed" in page.toast
     assert 'href="/harmattan/meetings"' in page.html_without_icons

@@ -8,13 +8,14 @@ from bot.contracts.interactions import Reply
 from bot.errors import FormRequired
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons, render_undoable_change
-from bot.i18n import Bold, Plural, Text, verbatim_text
+from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, verbatim_text
 from commands.common.context import Context
 from commands.optional.meetings import commands, forms, permissions
 from commands.optional.meetings.selectors.meetings import get_meeting
 from commands.optional.meetings.services import agenda
 from commands.optional.meetings.services.agenda import RemovedAgendaItem
 from commands.optional.meetings.views import cards
+from storage.optional.meetings import agenda_items
 from storage.optional.meetings.meetings import Meeting
 
 router = CommandRouter(Meeting)
@@ -37,8 +38,14 @@ def add_agenda_items(ctx: Context, command: commands.AddAgendaItem) -> Reply:
     meeting = command.meeting
     added = agenda.add_agenda_items(ctx, command)
     title = Bold(cards.format_meeting_title(meeting, ctx.group.name))
+    count = len(added.text_seqs)
+    text: LazyText = Plural("{n} item added to {title}.", "{n} items added to {title}.", n=count, title=title)
+    if count == 1:
+        (item,) = (row for row in agenda_items.list_for_meeting(ctx.tx, meeting.id) if row.text_seq in added.text_seqs)
+        day = ShortDay(meeting.starts_at)
+        text = Text("1 item added to {title} on {day}: {topic}", title=title, day=day, topic=item.text)
     return Reply.from_text(
-        Plural("{n} item added to {title}.", "{n} items added to {title}.", n=len(added.text_seqs), title=title),
+        text,
         *(() if permissions.is_in_session(ctx, meeting) else make_undo_buttons(ctx, commands.AddAgendaItem, added)),
         replace(cards.make_details_button(meeting), label=Text("View agenda")),
     )

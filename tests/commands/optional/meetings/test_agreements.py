@@ -40,7 +40,8 @@ async def count_present(world: World, poll_id: int = 1) -> int:
 )
 async def test_correction_of_attendance_reaches_only_open_records(world: World, line: str) -> None:
     ana, *_ = await create_group(world)
-    await run_script(world, f"ana: {PAST_MEETING}", "ana: /meeting rsvp M-1 present @ana @ben @cleo")
+    await ana.send(PAST_MEETING)
+    await ana.send("/meeting rsvp M-1 present @ana @ben @cleo")
     await ana.send('/agreed "Rent the hall" yesterday')
     await world.advance(days=7)
     await ana.send('/meeting decide "Buy a piano" meeting:M-1')
@@ -54,12 +55,14 @@ async def test_correction_of_attendance_reaches_only_open_records(world: World, 
 
 async def test_entry_that_is_taken_back_leaves_an_older_record_alone(world: World) -> None:
     ana, ben, *_ = await create_group(world)
-    await run_script(world, "ana: /member add @zoe role:observer", f"ana: {PAST_MEETING}")
+    await ana.send("/member add @zoe role:observer")
+    await ana.send(PAST_MEETING)
     await ana.send('/agreed "Rent the hall" yesterday present:all')
     listed = await count_present(world)
     await world.advance(minutes=1)
 
-    await run_script(world, "zoe: /meeting rsvp M-1 present @dan", "zoe: /meeting rsvp M-1 absent @dan")
+    for answer in ("present", "absent"):
+        await world.get_actor("zoe").send(f"/meeting rsvp M-1 {answer} @dan")
     await ana.send("/meeting rsvp M-1 present @ben @cleo")
     await ana.click("Undo")
     assert await count_present(world) == listed
