@@ -390,7 +390,7 @@ async def web_coordinator(site: Site) -> WebClient:
 
 
 async def test_new_meeting_leads_to_switching_the_module_on(web_coordinator: WebClient) -> None:
-    page = await web_coordinator.click("Meeting", await web_coordinator.get("/harmattan/"))
+    page = await web_coordinator.click("Meeting", await web_coordinator.get("/harmattan/"), expect="refusal")
     assert "Date and time" in (await web_coordinator.click("Switch on", page)).visible_text
 
 
