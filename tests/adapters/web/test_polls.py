@@ -291,3 +291,27 @@ async def test_page_chat_and_api_have_one_timeline(site: Site, amina: WebClient,
     timeline = (await (await create_api_client(site, ben)).get("polls/P-1/objections"))["timeline"]
     assert [entry["kind"] for entry in timeline] == ["comment", *["reason"] * is_live, "objection", "comment"]
     assert all(f'id="{entry["id"]}"' in page.text for entry in timeline)
+
+
+@pytest.mark.usefixtures("amina")
+async def test_objector_is_not_called_silent(site: Site) -> None:
+    ana, cleo = site.world.get_actors("ana", "cleo")
+    await ana.send("/member import @cleo, private sector")
+    await ana.send('/consensus "Meet monthly?"')
+
+    async def read_page() -> str:
+        return await fetch_page_as(cleo, "/harmattan/P-1")
+
+    assert re.search("unless somebody objects.*you will be counted as agreeing", await read_page())
+    await cleo.send('/object P-1 "Too often"')
+    await ana.send('/poll edit P-1 text:"Except in August." confirmed:yes')
+    text = await read_page()
+    assert "if that is resolved" in text
+    assert "you will be counted as agreeing" not in text
+
+    await cleo.send("/objection resolve O-1")
+    await site.world.advance(days=7)
+    text = await read_page()
+    assert "2 took part; 2 were notified and silent" in text
+    assert "Private sector 1 took part" in text
+    assert text.count("Did not vote") == 1, "only civil society said nothing"
