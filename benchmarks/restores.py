@@ -49,7 +49,7 @@ async def simulate_restores(folder: Path, times: int, rng: RandomRange) -> Fault
     """Restore a backup in each of several rounds, and count what happens to the announced results and named votes.
 
     A result is lost if it changed without a notice, and repeated if the same channel or member was told again
-    without saying why. The proposer may be, as docs/explanation/limitations.md says.
+    without saying why. Only the proposer may be told twice.
     A named vote is lost if the backup counts it and the restored database does not.
     """
     counts = ZERO_COUNTS

@@ -1,4 +1,4 @@
-# Two instances of Convenor on PostgreSQL, behind Caddy. See docs/how-to/scaling.md.
+# Two instances of Convenor on PostgreSQL, behind Caddy. See docs/how-to/databases.md.
 
 x-instance: &instance
   build: ..

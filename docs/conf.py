@@ -33,7 +33,7 @@ _PICTURE = re.compile(
     r'<picture>\s*<source [^>]*srcset="(.+?)">\s*<img src="(.+?)"[^>]* alt="(.+?)"[^>]*>\s*</picture>'
 )
 _CONVERSATION_FENCE = re.compile(r"```play$", re.MULTILINE)
-_SUBPAGES = {"reference/decision-rules": "../charters/*", "decisions/README": "0*"}
+_SUBPAGES = {"decisions/README": "0*"}
 
 
 def setup(app: Sphinx) -> None:

@@ -115,7 +115,7 @@ class _Setup:
         if not is_local_url(str(self.settings.web_url)) and not _is_in_image():
             print(
                 f"\nA reverse proxy must forward {self.settings.web_url} to {get_listening_url(self.settings)}."
-                "\nSee docs/how-to/server.md#install-without-docker"
+                "\nSee docs/how-to/server.md#configure-a-reverse-proxy"
             )
         return "open the link that it prints. Create a group there, with its first question."
 
@@ -285,7 +285,7 @@ def add_platform() -> None:
         print("Docker keeps it running, also after a restart. To bring along the data of a trial, first see")
     else:
         print("It stops when you close the terminal. To keep it running, move it to a service with its data:")
-    print("docs/how-to/operator.md#run-convenor-as-a-service")
+    print("docs/how-to/server.md#run-convenor-as-a-service")
 
 
 def _add_to_env_file(values: dict[str, str]) -> None:

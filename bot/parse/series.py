@@ -1,4 +1,4 @@
-"""Creation and editing of a series from the arguments of a command (docs/reference/dates.md)."""
+"""Creation and editing of a series from the arguments of a command (docs/reference/typing.md)."""
 
 from __future__ import annotations
 

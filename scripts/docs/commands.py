@@ -28,7 +28,7 @@ This page lists every command. Most commands are also available as buttons.
 - On Discord, select the command from the list and fill in its options: `/poll close poll:P-1`.
   If the list lacks a command or an option, select **/convenor** and type the whole command.
 - Enter required values in order, and optional values anywhere as `name:value`. Put text in quotation marks:
-  `/poll "Adopt the draft?" friday votes:secret`. [The grammar](grammar.md) has the details.
+  `/poll "Adopt the draft?" friday votes:secret`. See [more examples](typing.md).
 - For help with one command, enter its name after `/help`, as in `/help poll`.
 - Coordinators can use every command that facilitators can use.
 """

@@ -15,15 +15,16 @@ _SETTING = re.compile(r"^# (.+)\n#(\w+)=(.*)", re.MULTILINE)
 
 
 def render_configuration_page() -> str:
-    """Return the page with its last section regenerated. The line above a setting is its description."""
-    prose = CONFIGURATION_PAGE.read_text(encoding="utf-8").partition(_GENERATED_HEADING)[0]
-    lines = [prose + _GENERATED_HEADING, "`make docs` generates this section from `.env.example`."]
+    """Return the page with its section of settings regenerated. The line above a setting is its description."""
+    before, _, rest = CONFIGURATION_PAGE.read_text(encoding="utf-8").partition(_GENERATED_HEADING)
+    after = rest[rest.index("\n## ") :]
+    lines = [before + _GENERATED_HEADING, "`make docs` generates this section from `.env.example`."]
     for section in (ROOT / ".env.example").read_text(encoding="utf-8").split("\n# --- ")[1:]:
         title = re.split(r" \(|\n", section)[0]
         lines.append(f"\n### {title}\n\n| Setting | Description |\n|---|---|")
         for description, variable, example in _SETTING.findall(section):
             lines.append(f"| `{variable}` | {description}{_describe_value(variable, example)} |")
-    return "\n".join(lines) + "\n"
+    return "\n".join([*lines, after])
 
 
 def _describe_value(variable: str, example: str) -> str:

@@ -281,6 +281,13 @@ def describe_api(registry: Registry[Any]) -> dict[str, Any]:
     document = get_api_app(registry).openapi()
     problem = Problem.model_json_schema(ref_template="#/components/schemas/{model}")
     schemas = {**document["components"]["schemas"], **problem.pop("$defs"), "Problem": problem}
+    schemas["AuditEntry"]["properties"]["kind"]["description"] = _describe_audit_kinds(registry)
     token = {"type": "http", "scheme": "bearer", "description": "An API token, from `/token add`."}
     components = {"schemas": dict(sorted(schemas.items())), "securitySchemes": {"token": token}}
     return {**document, "components": components}
+
+
+def _describe_audit_kinds(registry: Registry[Any]) -> str:
+    """List the kinds in Markdown. They are no enum, because a generated client would then refuse a new one."""
+    kinds = (f"- `{kind}`: {text.source}" for kind, text in sorted(registry.audit.descriptions.items()))
+    return "\n".join(("What happened. More kinds may be added.", "", *kinds))

@@ -1,4 +1,4 @@
-"""Voting methods and their fixed properties. `docs/reference/voting-methods.md` describes them for users."""
+"""Voting methods and their fixed properties. `docs/reference/polls.md` describes them for users."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The properties of docs/reference/grammar.md, for all real commands in all languages."""
+"""The properties of the grammar in `bot.parse`, for all real commands in all languages."""
 
 from __future__ import annotations
 

@@ -20,7 +20,7 @@ from adapters.web.http.problems import STATUS_BY_CODE
 from bot.addresses import AccountRef
 from bot.app.http import create_http_app
 from bot.system import VirtualClock
-from scripts.docs.api import API_GUIDE, OPENAPI_FILE, render_files
+from scripts.docs.api import OPENAPI_FILE, render_description
 from tests.support.harness import World
 from tests.support.scenarios.api_group import IDS, add_every_resource
 from tests.support.scenarios.groups import create_group
@@ -28,6 +28,7 @@ from tests.support.web.api_client import create_api_client, run_client_program
 from tests.support.web.browser import Browser
 from tests.support.web.site import Site
 
+API_GUIDE = OPENAPI_FILE.with_name("api.md")
 _GENERATED_CLIENT_SCRIPT = """
 import sys
 from client import AuthenticatedClient, models
@@ -46,8 +47,12 @@ print(poll.state, poll.outcome.is_adopted, poll.result.choices[0].total)
 
 
 def test_committed_description_is_up_to_date() -> None:
-    for file, content in render_files().items():
-        assert file.read_text(encoding="utf-8") == content, "run `make docs`"
+    assert OPENAPI_FILE.read_text(encoding="utf-8") == render_description(), "run `make docs`"
+
+
+def test_description_explains_the_kinds_of_audit_entry() -> None:
+    schemas = json.loads(OPENAPI_FILE.read_text(encoding="utf-8"))["components"]["schemas"]
+    assert "- `poll.opened`: Poll opened" in schemas["AuditEntry"]["properties"]["kind"]["description"].splitlines()
 
 
 async def test_server_without_plugins_serves_the_committed_description(site: Site) -> None:

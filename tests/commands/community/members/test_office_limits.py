@@ -1,6 +1,6 @@
-"""The limits that docs/explanation/guarantees.md summarises under "What cannot be prevented".
+"""What officers can do on the record. docs/explanation/guarantees.md has the main cases: "What cannot be prevented".
 
-If one of these tests fails, the guarantee has become stronger and the document should be updated.
+If one of these tests fails, the guarantee has become stronger. Check whether the document is still true.
 """
 
 from __future__ import annotations

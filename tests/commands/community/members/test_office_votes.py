@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
-from pathlib import Path
 
 import pytest
 
 from bot.domain.members import Role
 from bot.ids import ParticipantNumber
+from commands.governance.charters.selectors import load_presets
 from storage.polls import polls, voter_rolls
 from storage.session import UnitOfWork
 from tests.support.chat.cards import read_turnout
@@ -32,7 +32,7 @@ from tests.support.table_cases import mark_slow
 pytestmark = pytest.mark.all_modules
 
 FRIENDS = [f"f{number}" for number in range(9)]
-PRESETS = sorted(page.stem for page in (Path(__file__).parents[4] / "docs" / "charters").glob("*.md"))
+PRESETS = sorted(load_presets())
 
 # The roll
 

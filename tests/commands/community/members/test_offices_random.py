@@ -5,7 +5,7 @@ buttons that they are shown. Meanwhile six members recall an office holder, elec
 challenge and appeal an outcome. The invariants are checked after every step. A failure prints the steps that
 had an effect.
 
-The insiders do not use what docs/explanation/guarantees.md lists under "What cannot be prevented": they begin less than
+The insiders do not use the powers that Convenor leaves to officers (see test_office_limits.py): they begin less than
 14 days before a vote or only after a challenge, and leave the group open and the members in the chat. Only a party
 tries to rule on the appeal.
 """
