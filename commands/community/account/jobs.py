@@ -15,8 +15,8 @@ from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
 from storage.groups import groups
 from storage.members import memberships, people
-from storage.polls import prospects
 from storage.rotation import rotations
+from storage.services import prospects
 
 
 def run_notification_planning(ctx: Context, settings: NotificationSettings, *, after_refusal: bool = False) -> None:

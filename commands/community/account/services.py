@@ -14,8 +14,8 @@ from commands.community.account.selectors import delivery
 from storage.account import delivery_log, notifications
 from storage.account.notifications import NotificationSettings
 from storage.groups.tables import Person
-from storage.polls import prospects
 from storage.rotation import rotations
+from storage.services import prospects
 
 
 def update_settings(ctx: Context, command: UpdatePersonalSettings) -> tuple[NotificationSettings | None, str | None]:

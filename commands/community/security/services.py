@@ -17,9 +17,8 @@ from storage.account import delivery_log, email_changes, linking, notifications,
 from storage.engine import outbox
 from storage.integrations import tokens
 from storage.members import people
-from storage.polls import prospects
 from storage.rotation import rotations
-from storage.services import merging
+from storage.services import merging, prospects
 from storage.session import UnitOfWork
 
 

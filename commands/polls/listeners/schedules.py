@@ -18,8 +18,9 @@ from commands.polls.selectors.prospects import find_prospect
 from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.services import series
 from commands.polls.views.consensus import format_holiday_warning
-from storage.polls import poll_series, prospects
+from storage.polls import poll_series
 from storage.polls.polls import Poll
+from storage.services import prospects
 from storage.session import UnitOfWork
 
 

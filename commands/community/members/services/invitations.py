@@ -34,8 +34,8 @@ from storage.engine.outbox import JobType, format_id_subject
 from storage.groups.tables import Person
 from storage.members import invitations, memberships, people
 from storage.members.memberships import Member
-from storage.polls import prospects
 from storage.rotation import rotations
+from storage.services import prospects
 from storage.session import UnitOfWork
 
 INVITATION_BATCH_SIZE = 50

@@ -28,9 +28,8 @@ from storage.account.linking import LinkCode, LinkedAccount
 from storage.engine import outbox
 from storage.members import memberships, people
 from storage.members.memberships import Member
-from storage.polls import prospects
 from storage.rotation import rotations
-from storage.services import merging, personal_data
+from storage.services import merging, personal_data, prospects
 from storage.services.merging import DuplicateMembership
 
 
