@@ -77,6 +77,15 @@ def select_time_slot(result: PollResult, option_key: str) -> PollResult:
     return replace(result, verdict=verdict)
 
 
+def drop_lone_suggestion(result: PollResult) -> PollResult:
+    """Return the result without its suggested time, if only one of three or more voters has answered."""
+    overall = result.overall_row
+    is_lone = overall.voted_count == 1 and overall.eligible_count >= 3
+    if not is_lone or result.verdict.reason is not ResultReason.MEETING_TIME_SUGGESTED:
+        return result
+    return replace(result, verdict=replace(result.verdict, option_totals=()))
+
+
 @frozen
 class AvailabilityResponse:
     """One voter's stored choice in a scheduling poll, with their region and time zone."""

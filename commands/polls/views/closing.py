@@ -11,7 +11,7 @@ from bot.errors import CommandError
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.i18n import Code, ShortDateTime, Text
 from bot.rendering.phrases import ensure_full_stop, join_sentences
-from commands.polls.commands.closing import CancelPoll, ReopenPoll
+from commands.polls.commands.closing import CancelPoll, ChoosePollTime, ReopenPoll
 from commands.polls.domain.changes import (
     Cancellation,
     PollCanceled,
@@ -29,7 +29,14 @@ def render_outcome(closed: PollDetails) -> Reply:
     outcome = closed.outcome
     assert outcome is not None, "the poll has ended"
     text = join_sentences(outcome.explanation, outcome.silence.sentence if outcome.silence else None)
-    return Reply.from_parts(replace(outcome.status_line, text=text))
+    return Reply.from_parts(replace(outcome.status_line, text=text), ButtonRow(list_choose_time_buttons(closed.poll)))
+
+
+def list_choose_time_buttons(poll: Poll) -> tuple[Button, ...]:
+    """List **Choose a time**, for whoever manages a scheduling poll that has closed without one."""
+    if not poll.awaits_time_choice:
+        return ()
+    return (button_for(Text("Choose a time"), partial(ChoosePollTime, poll=poll), poll.group_id, open_form=True),)
 
 
 def render_execution_failure(error: CommandError) -> Reply:

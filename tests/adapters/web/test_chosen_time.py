@@ -6,6 +6,7 @@ import pytest
 
 from tests.support.database.verification import assert_verified
 from tests.support.scenarios.web_members import add_web_member, create_web_group
+from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, get_email_text
 
 pytestmark = pytest.mark.small
@@ -52,6 +53,24 @@ async def test_time_is_emailed_downloaded_changed_and_has_a_reminder(site: Site)
     await world.advance(days=1)
     assert any("Plenary" in email["Subject"] for email in site.mail_server.take_emails())
     await assert_verified(world)
+
+
+async def test_one_answer_among_three_books_nothing_until_the_proposer_chooses(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await site.world.get_actor("ben").send("/join government")
+    await ana.send(f'{PLENARY} closes:"in 3 days"')
+    await site.world.get_actor("ben").send("/vote P-1 1")
+    await site.world.advance(days=5)
+    assert "SUMMARY:Plenary" not in (await amina.get("/harmattan.ics")).text
+    page = (await amina.get("/harmattan/P-1")).visible_text
+    assert "no time was booked" in page
+    assert "Schedule this time" not in page
+    assert "Schedule this time" in (await (await sign_in_as(site, "ana")).get("/harmattan/P-1")).visible_text
+    await site.world.get_actor("ben").send("/poll choose P-1 1", expect="refusal")
+    await ana.send("/poll choose P-1 1")
+    assert "SUMMARY:Plenary" in (await amina.get("/harmattan.ics")).text
+    await assert_verified(site.world)
 
 
 async def test_convenor_chooses_at_the_deadline_after_a_withdrawn_choice(site: Site) -> None:

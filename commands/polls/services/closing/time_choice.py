@@ -30,16 +30,16 @@ _MAX_TIME_BUTTONS = 4
 def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
     """Close a scheduling poll with one of its times as the result, which may schedule a meeting.
 
-    If the poll already has an event, move that instead.
+    If the poll has already closed, create or move its event instead.
     """
     poll = command.poll
     index = _get_option_number(ctx, poll, command.time) - 1
     if parse_time_slot_option(poll.options[index]) <= ctx.now:
         raise invalid_argument_error("time", Text("That time has already passed. Choose a later one."))
-    is_change = poll.has_event
-    if is_change:
+    if poll.state == PollStatus.CLOSED:
+        is_change = poll.has_event
         _change_time(ctx, poll, index)
-        return TimeChosen(poll.options[index], None, None, forecast_chosen_time(ctx, poll), is_change=True)
+        return TimeChosen(poll.options[index], None, None, forecast_chosen_time(ctx, poll), is_change=is_change)
     find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
     earlier_meeting = find_meeting(ctx.tx, poll) if find_meeting else None
     close_poll(ctx, poll, ctx.membership.participant_number, chosen_slot_key=format_option_key(index))
