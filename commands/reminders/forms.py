@@ -13,12 +13,13 @@ from bot.i18n import Text
 from bot.parse.schedule import parse_schedule
 from bot.rendering.truncation import truncate_text
 from commands.common.context import Context
-from commands.common.delivery import policies
-from commands.common.delivery.forecast import warn_of_unreached_members
 from commands.common.forms import pass_entity
 from commands.reminders import views
-from commands.reminders.commands import AudienceKeyword
+from commands.reminders.commands import AddReminder, AudienceKeyword
+from commands.reminders.selectors.audiences import list_audiences
 from storage.reminders import Reminder
+
+_MAX_MEMBERS_IN_WEB_MENU = 2000
 
 
 def customize_add_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
@@ -59,6 +60,8 @@ def _customize_audience_field(ctx: Context, form: Form) -> Form:
     """Keep a refused audience in a text field, and say what such a field accepts."""
 
     def customize_field(field: FormField) -> FormField:
+        if field.name == "to" and field.field_type is FieldType.TEXT:
+            field = _offer_all_audiences(ctx, field, AudienceKeyword.ME if form.path == AddReminder.path else "")
         if field.name == "to" and form.is_full:  # A page is in no channel.
             whole_group = Suggestion(AudienceKeyword.GROUP, Text("The whole group"))
             choices = (whole_group if choice.value == whole_group.value else choice for choice in field.choices)
@@ -68,4 +71,16 @@ def _customize_audience_field(ctx: Context, form: Form) -> Form:
         hint = Text("Enter names, a stakeholder group, the role of a rotation, “group” or “me”.")
         return replace(field, field_type=FieldType.TEXT, value=ctx.request.arguments.get("to", field.value), hint=hint)
 
-    return warn_of_unreached_members(ctx, form.map_fields(customize_field), "to", policies.REMINDER)
+    return form.map_fields(customize_field)
+
+
+def _offer_all_audiences(ctx: Context, field: FormField, default: str) -> FormField:
+    """Make a menu on a page, which holds more choices than a chat's. A typed value that it lacks stays text."""
+    if not ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages:
+        return field
+    choices = tuple(list_audiences(ctx, "", _MAX_MEMBERS_IN_WEB_MENU))
+    is_offered = not field.value or any(choice.value == field.value for choice in choices)
+    if not is_offered or len(choices) >= _MAX_MEMBERS_IN_WEB_MENU:
+        return field
+    value = field.value or default
+    return replace(field, field_type=FieldType.SELECT, choices=choices, value=value, required=bool(value), hint=None)

@@ -288,6 +288,15 @@ async function refreshForm(form, body = new URLSearchParams(new FormData(form)))
   patch(form.closest(selector), fresh.closest(selector), { setsValues: true, keepsTokens: true });
 }
 
+// "Everybody" ticks the other boxes of its field, and stays ticked only while they all are.
+listen("input", ({ target }) => {
+  const everybody = target.closest(".ticks")?.querySelector("[type=checkbox][value=all]");
+  if (!everybody) return;
+  const others = [...target.closest(".ticks").querySelectorAll("[type=checkbox]:not([value=all])")];
+  if (target === everybody) others.forEach((box) => (box.checked = everybody.checked));
+  else everybody.checked = others.every((box) => box.checked);
+});
+
 listen("change", ({ target }) => {
   if (target.form?.matches("[data-refresh]")) refreshForm(target.form);
 });

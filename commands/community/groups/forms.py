@@ -147,7 +147,8 @@ def _customize_web_confirmation(ctx: Context, arguments: Mapping[str, Any], form
         not city.value and get_personal_timezone(ctx.person, ctx.request.platform_info)
     )
     missing = [] if has_timezone else [city]
-    if names and arguments.get("stakeholder") not in (*names, NO_STAKEHOLDER_GROUP):
+    own = arguments.get("stakeholder") or creation.find_own_stakeholder(ctx, planned, names)
+    if names and own not in (*names, NO_STAKEHOLDER_GROUP):
         choices = (
             *(Suggestion(name, Text("{name}", name=StakeholderName(name))) for name in names),
             Suggestion(NO_STAKEHOLDER_GROUP, Text("No stakeholder group")),

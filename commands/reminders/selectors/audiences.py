@@ -122,7 +122,12 @@ def _find_stakeholder_group(ctx: Context, text: str) -> Audience | None:
 
 
 def suggest_audiences(ctx: Context, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
-    """Suggest the caller, the whole group, and its rotations, stakeholder groups and members."""
+    """Suggest the audiences that match what has been typed."""
+    return list_audiences(ctx, text, _MAX_SUGGESTED_MEMBERS)
+
+
+def list_audiences(ctx: Context, text: str, max_members: int) -> Sequence[Suggestion]:
+    """List the caller, the whole group, and its rotations, stakeholder groups and members, if they match a text."""
     keywords = [Suggestion(keyword.value, label) for keyword, label in AUDIENCE_KEYWORDS.labels]
     suggestions = [keyword for keyword in keywords if text.casefold() in keyword.value]
     if ctx.membership_or_none is None:
@@ -136,7 +141,7 @@ def suggest_audiences(ctx: Context, text: str, is_suitable: SuggestionFilter) ->
         if normalize_name(text) in normalize_name(f"{rotation.short_id} {rotation.role}")
     )
     suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, text, accept_all_entities)
-    names = people.suggest_member_names(ctx.tx, ctx.group.id, text, _MAX_SUGGESTED_MEMBERS)
+    names = people.suggest_member_names(ctx.tx, ctx.group.id, text, max_members)
     taken = {suggestion.value for suggestion in suggestions}
     return [*suggestions, *(Suggestion(name, verbatim_text(name)) for name in names if name not in taken)]
 

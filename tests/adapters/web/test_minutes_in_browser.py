@@ -36,6 +36,10 @@ async def test_ordinary_member_enters_yesterdays_meeting(site: Site, browser: Br
         await click("Add past meeting")
         await click("Edit attendance")
         await page.get_by_label("Everybody").check()
+        await expect(page.locator(".ticks :checked")).to_have_count(3)
+        await page.locator(".ticks [type=checkbox]").last.uncheck()
+        await expect(page.get_by_label("Everybody")).not_to_be_checked()
+        await page.get_by_label("Everybody").check()
         await page.get_by_label("Anybody else").fill("Mary")
         await click("Save")
         for decision in ("Rent the hall", "Meet monthly"):

@@ -85,3 +85,11 @@ async def test_toast_says_when_voters_are_reminded(site: Site, ana: WebClient) -
     await site.world.get_actor("ana").send('/poll open "Adopt?"')
     page = await ana.click("Send reminder", await ana.get("/harmattan/P-1"))
     assert re.fullmatch(r"Those who have not responded will be reminded by .*\d:02.*\.", page.toast)
+
+
+async def test_audience_is_a_menu_in_a_large_group(site: Site, ana: WebClient) -> None:
+    people = " | ".join(f"Member {letter}{letter}, government" for letter in "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
+    await site.world.get_actor("ana").send(f'/member import "{people}" send:yes')
+    page = await ana.get("/harmattan/ask/reminder.add")
+    assert re.search(r'<select\s+id="f-to".*"me" selected.*Member ZZ', page.text, re.DOTALL)
+    assert "cannot be reached" not in page.visible_text

@@ -59,7 +59,8 @@ def _finish_creation(ctx: Context, command: CreateGroup) -> Reply:
     has_roles = group.join_policy is JoinPolicy.ROLES
     voter_count = voter_rolls.count_eligible_voters(ctx.tx, group.id).total() if has_roles else None
     stakeholders = groups.list_open_stakeholder_ids_and_names(ctx.tx, group.id)
-    asks_stakeholder = bool(stakeholders) and not (has_roles or command.stakeholder)
+    own = command.stakeholder or creation.find_own_stakeholder(ctx, command, [name for _, name in stakeholders])
+    asks_stakeholder = bool(stakeholders) and not (has_roles or own)
     checklist = None if asks_stakeholder else selectors.find_checklist(ctx)
     reply = overview.render_group_created(
         group, ctx.request.platform_info, voter_count, checklist, stakeholders if asks_stakeholder else ()
@@ -67,7 +68,7 @@ def _finish_creation(ctx: Context, command: CreateGroup) -> Reply:
     outcome = creation.open_first_poll_and_invite(ctx, command)
     is_on_web = selectors.is_request_from_browser(ctx)
     if outcome and command.people and not command.send:
-        reply = outcome  # The preview of the invitations.
+        reply = overview.mark_new_stakeholders(outcome, creation.list_unplanned_stakeholders(ctx, command))
     elif outcome or is_on_web:
         reply = overview.render_first_steps(group, outcome, offers_stakeholder_group=asks_stakeholder)
     return replace(

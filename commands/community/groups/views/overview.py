@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, ButtonStyle, FieldList, Footnote, Heading, Paragraph, StatusLine
+from bot.blocks import Block, Button, ButtonRow, ButtonStyle, FieldList, Footnote, Heading, Paragraph, StatusLine, Tone
 from bot.contracts.interactions import PlatformInfo, Reply
 from bot.domain.charters import Charter
 from bot.domain.members import GroupProfile, GroupStatus
@@ -221,3 +221,17 @@ def render_greeting(group: GroupProfile | None, *, is_private: bool) -> Reply:
         ButtonRow((button, button_for(Text("Help"), ShowHelp))),
         Footnote(hint),
     )
+
+
+def mark_new_stakeholders(preview: Reply, names: Sequence[str]) -> Reply:
+    """Say below the heading of a list's preview which stakeholder groups it would create."""
+    if not names:
+        return preview
+    warning = Plural(
+        "This list creates a new stakeholder group: {names}.",
+        "This list creates new stakeholder groups: {names}.",
+        n=len(names),
+        names=join_and(*map(Bold, names)),
+    )
+    heading, *others = preview.blocks
+    return replace(preview, blocks=(heading, StatusLine(None, warning, Tone.WARNING), *others))
