@@ -50,7 +50,7 @@ class EmailItemBuilder:
     def make_item(self, row: ListItem) -> EmailItem:
         """Link a row and its buttons."""
         show = find_show_button(row.buttons[0], self.signatures) or row.title_link_button
-        return EmailItem(row, self._make_url(show) if show else self.personal_url, self._make_links(row.buttons))
+        return EmailItem(row, self.make_url(show) if show else self.personal_url, self._make_links(row.buttons))
 
     def make_answer_links(self, buttons: Sequence[Button]) -> list[tuple[LazyText, str]]:
         """Link the buttons of an only item. Each answer opens its page, so no button after the first has to."""
@@ -61,7 +61,8 @@ class EmailItemBuilder:
 
     def _make_links(self, buttons: Sequence[Button]) -> list[tuple[LazyText, str]]:
         """Return the label and URL of each button that runs a command."""
-        return [(button.label, self._make_url(button)) for button in buttons if button.link_target is None]
+        return [(button.label, self.make_url(button)) for button in buttons if button.link_target is None]
 
-    def _make_url(self, button: Button) -> str:
+    def make_url(self, button: Button) -> str:
+        """Make the URL of a button, which shares the email's personal link."""
         return make_button_url(self.links, self.personal_url, button, self.locale)

@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
 from html import unescape
 from typing import Final, NamedTuple
+from urllib.parse import urlsplit
 
+from adapters.common.command_paths import SHOW_DIGEST_PATH
 from adapters.common.html.markup import EmailMarkup, render_inline
 from adapters.common.links.claims import LinkClaims
 from adapters.common.links.signing import LinkSigner
 from adapters.email.items import EmailItem
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
-from bot.blocks import Block, ListItem, Paragraph
+from bot.blocks import Block, Button, ListItem, Paragraph
 from bot.contracts.interactions import Request, RequestSource, UserLocale
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError
@@ -22,6 +24,7 @@ from bot.framework.commands import ANY_PERIOD_PAGE_PATH
 from bot.framework.context import CommandContext
 from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.frozen import frozen
+from bot.i18n import Text
 from bot.ports.store import T
 from bot.rendering.phrases import join_lines
 from bot.rendering.plain_text import render_plain_text
@@ -91,13 +94,7 @@ async def make_urls_for_linked_titles(
     Personal links are restricted to their entity. Otherwise a forwarded email would contain many ways into
     the inbox.
     """
-    markup = _TitleLinkMarkup()
-    render_plain_text(blocks, UserLocale(), buttons=False, markup=markup)
-    targets = {
-        target
-        for target in markup.targets
-        if target.channel.platform == WEB_PLATFORM and target.channel.channel[:1] == GROUP_ID_LINK_PREFIX
-    }
+    targets = _find_page_targets(blocks)
 
     def make_urls(tx: T) -> dict[str, str]:
         urls = {}
@@ -115,6 +112,30 @@ async def make_urls_for_linked_titles(
         return urls
 
     return await engine.store.read(make_urls) if targets else {}
+
+
+def make_digest_urls(blocks: Sequence[Block], make_url: Callable[[Button], str]) -> dict[str, str]:
+    """Return the URL of each link to a digest, by page path. It keeps the issue and the audit log's hash.
+
+    A digest shows the whole group, so `make_url` must share the email's one link that signs in.
+    """
+    urls = {}
+    for target in _find_page_targets(blocks):
+        page = urlsplit(target.message)
+        if page.path == "digest":
+            url = make_url(Button(Text("Digest"), SHOW_DIGEST_PATH, ((GROUP_PARAM, target.channel.channel[1:]),)))
+            urls[_get_page_path(target)] = "&".join(filter(None, (url, page.query))) + f"#{page.fragment}"
+    return urls
+
+
+def _find_page_targets(blocks: Sequence[Block]) -> set[MessageRef]:
+    markup = _TitleLinkMarkup()
+    render_plain_text(blocks, UserLocale(), buttons=False, markup=markup)
+    return {
+        target
+        for target in markup.targets
+        if target.channel.platform == WEB_PLATFORM and target.channel.channel[:1] == GROUP_ID_LINK_PREFIX
+    }
 
 
 def render_email_text(blocks: Sequence[Block | EmailItem], locale: UserLocale, urls: Mapping[str, str]) -> str:

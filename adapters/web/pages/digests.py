@@ -2,11 +2,10 @@
 
 from adapters.web.pages import GROUP, Page
 
-PAGES = (
-    Page(
-        GROUP + "/digest",
-        "digests/detail.html",
-        {"digest": "digest", "schedules": "digest/schedules", "issues": "digest/issues"},
-        command="digest show",
-    ),
+DIGEST_PAGE = Page(
+    GROUP + "/digest",
+    "digests/detail.html",
+    {"digest": "digest", "schedules": "digest/schedules", "issues": "digest/issues"},
+    command="digest show",
 )
+PAGES = (DIGEST_PAGE,)
