@@ -6,7 +6,7 @@ from typing import Annotated
 from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Frequency
 from bot.errors import ParseError
-from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, NewMenuItem, Permission
+from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Permission
 from bot.framework.params import BoolParam, ChoiceParam, Cleared, CustomParam, IntParam, PickerOption, ValueSyntax
 from bot.framework.series import BREAK_PARAM, REMOVED_BREAK_PARAM
 from bot.i18n import Code, Text, join_or
@@ -68,7 +68,6 @@ class ScheduleDigest(Command):
     permission = Permission.COORDINATOR
     example = Text('/digest schedule "every monday 9:00"')
     form = FormSpec(Text("Save"), ("every", "to"))
-    entry_points = (NewMenuItem(Text("Digest schedule"), Text("Send a regular summary of the group’s work."), order=5),)
 
     every: Annotated[
         Recurrence | Cleared,

@@ -95,6 +95,7 @@ def _make_entry(ctx: Context, item: DigestItem) -> schemas.DigestEntry:
         breakdown = item.breakdown or Breakdown((), ())
         result = schemas.DigestResult(
             label=ctx.localize(item.outcome.label),
+            badge=ctx.localize(item.outcome.badge),
             tone=item.tone or Tone.NEUTRAL,
             choices=[ctx.localize(choice) for choice in breakdown.categories],
             neutral_choice_count=breakdown.neutral_category_count,

@@ -47,6 +47,8 @@ class DigestResult(Schema):
     """What became of a poll."""
 
     label: str
+    badge: str
+    """One or two words."""
     tone: Tone
     choices: list[str]
     neutral_choice_count: int

@@ -113,7 +113,6 @@ def _to_schema(
         own_next_turn_at=next_turn.starts_at if next_turn and not next_turn.is_later else None,
         own_next_turn_label=ctx.localize(labels.format_next_turn(next_turn, ctx.group.timezone)) if next_turn else None,
         recurrence_label=ctx.localize(plans.describe_schedule(ctx, rotation)),
-        order_explanation=[ctx.localize(sentence) for sentence in plans.explain_order(ctx, state)],
         announces_handovers=rotation.announces_handovers,
         sharing=rotation.turn_sharing,
         turns=_convert_turns(

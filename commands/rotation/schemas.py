@@ -99,7 +99,6 @@ class Rotation(Schema):
     """When the caller's next turn is planned to start, which may be after all of `turns`, or an estimate."""
     own_next_turn_label: str | None
     recurrence_label: str
-    order_explanation: list[str]
     """The rules that decide the order and, for members, who is left out for now."""
     announces_handovers: bool
     sharing: TurnSharingRule

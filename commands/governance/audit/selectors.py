@@ -82,7 +82,7 @@ def describe_entry(
         name = names.get(entry.actor_number, "")
         actor = views.format_participant(entry.actor_number, name)
         if make_confusable_skeleton(name) == "convenor":
-            actor = with_badge(actor, Text("a person, not the bot"))
+            actor = with_badge(actor, Text("a person"))
     return actor, get_entry_label(ctx, entry)
 
 

@@ -30,12 +30,12 @@ from storage.polls.polls import Poll
 RECENT_DECISION_COUNT: Final = 5
 _APPEAL_STATE_LABELS: Final = {
     AppealStatus.GATHERING_SUPPORT: Text("Seeking support"),
-    AppealStatus.OPEN: Text("Awaiting a response"),
+    AppealStatus.OPEN: Text("Unanswered"),
     AppealStatus.MAINTAINED: Text("Outcome maintained"),
     AppealStatus.OUTCOME_CHANGED: Text("Outcome changed"),
     AppealStatus.LAPSED: Text("Lapsed"),
     AppealStatus.CONFIRMED: Text("Outcome confirmed"),
-    AppealStatus.SET_ASIDE: Text("Outcome set aside"),
+    AppealStatus.SET_ASIDE: Text("Set aside"),
 }
 
 

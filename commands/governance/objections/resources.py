@@ -7,6 +7,7 @@ from functools import partial
 from typing import Literal
 
 from bot.blocks import Button
+from bot.domain.polls.methods import VotingMethod
 from bot.domain.schemas import PAGE_SIZE, Action, Filters
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
@@ -91,7 +92,8 @@ def list_objections(ctx: Context, command: ShowPoll, filters: Filters) -> schema
 
     buttons = []
     form = None
-    takes_objections = poll.state == PollStatus.OPEN and not is_quick_poll(poll)
+    is_time_poll = poll.method is VotingMethod.AVAILABILITY
+    takes_objections = poll.state == PollStatus.OPEN and not (is_quick_poll(poll) or is_time_poll)
     if takes_objections and find_own_voter(ctx, poll) is not None and ctx.membership_or_none is not None:
         buttons.append(button_for(Text("Raise an objection"), partial(RaiseObjection, poll=poll), poll.group_id))
     if _can_comment_on_page(ctx, poll):

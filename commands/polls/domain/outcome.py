@@ -61,6 +61,21 @@ class PollOutcome:
     """The label with a reservation: "Passed, with 3 of 4 stakeholder groups voting"."""
     label_with_way: LazyText | None = None
     """The label of a decision with how it was made, unless the label says so: "Passed by vote"."""
+    short_label: LazyText | None = None
+    """The `badge`, where it does not follow from the label or from `is_adopted`: "Agreed"."""
+
+    @property
+    def badge(self) -> LazyText:
+        """One or two words of the bot's own. A list shows any longer label in the text of its row."""
+        if self.short_label:
+            return self.short_label
+        if isinstance(self.label, Text) and not self.label.args and len(self.label.source.split()) <= 2:
+            return self.label
+        if self.is_adopted is None:
+            return Text("Closed")
+        if not self.is_adopted:
+            return Text("Not adopted")
+        return Text("Decided") if self.result and self.result.method.has_custom_options else Text("Passed")
 
     @property
     def summary(self) -> LazyText:

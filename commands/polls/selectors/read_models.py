@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from datetime import datetime
 from typing import Literal
 
 from bot.blocks import Tone
 from bot.domain.polls.choices import RATING_SCALES, Ranking, Ratings, format_option_key, list_option_keys, split_choice
 from bot.domain.polls.methods import ABSTAIN, NEUTRAL_CHOICES, NO, OBJECT, VotingMethod
-from bot.domain.polls.results import Reach, ResultRow
+from bot.domain.polls.results import ResultRow
 from bot.domain.schemas import PersonRef
 from bot.i18n import LazyText, Text, verbatim_text
 from bot.rendering.role_labels import format_stakeholder
 from commands.common.context import Context
 from commands.polls import schemas
+from commands.polls.domain.consensus import is_silence_agreement
 from commands.polls.domain.counting.silence import list_silent_rows
 from commands.polls.domain.details import has_ended
 from commands.polls.domain.outcome import PollOutcome, Silence
@@ -101,7 +103,7 @@ def make_summary(
             eligible=row.eligible_count,
             otherwise_took_part=row.heard_count,
             is_silent=row in silent_rows,
-            reach=_make_reach(row.reach) if row.reach else None,
+            reach=_make_reach(poll, row),
         )
         for row in live.rows
         if row.eligible_count
@@ -110,6 +112,7 @@ def make_summary(
         voted=sum(row.voted_count for row in live.rows),
         eligible=sum(row.eligible for row in rows),
         by_stakeholder_group=rows,
+        is_silence_a_concern=_is_silence_a_concern(poll, live.rows, ctx.now),
         last_call_notice=ctx.localize_optional(format_last_call(poll, live.rows, live.last_call_until)),
     )
     # A cancelled poll keeps its count only if the votes were already visible.
@@ -142,7 +145,18 @@ def make_summary(
     )
 
 
-def _make_reach(reach: Reach) -> schemas.Reach:
+def _is_silence_a_concern(poll: Poll, rows: Sequence[ResultRow], now: datetime) -> bool:
+    if is_silence_agreement(poll):
+        return False
+    halfway = poll.opens_at + (poll.closes_at - poll.opens_at) / 2
+    return has_ended(poll) or (now >= halfway and any(row.voted_count for row in rows))
+
+
+def _make_reach(poll: Poll, row: ResultRow) -> schemas.Reach | None:
+    reach = row.reach
+    # Subtracting single voters from a secret ballot's reach would show who has voted.
+    if reach is None or (poll.rules.is_secret and row.voted_count >= row.eligible_count):
+        return None
     outdated_count = min(reach.outdated_count, reach.notified_count)  # The rest are reported as not reached.
     return schemas.Reach(
         to_confirm=0 if reach.heard_count else outdated_count,  # Those heard include them.
@@ -168,6 +182,7 @@ def make_outcome(ctx: Context, outcome: PollOutcome) -> schemas.Outcome:
         rationale = schemas.Quotation(text=ctx.localize(quote.text), author_name=author_name)
     return schemas.Outcome(
         label=ctx.localize(outcome.label),
+        badge=ctx.localize(outcome.badge),
         heading=ctx.localize(outcome.heading),
         summary=ctx.localize(outcome.summary),
         silence=_make_silence(ctx, outcome.silence) if outcome.silence else None,

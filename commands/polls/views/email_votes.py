@@ -72,6 +72,6 @@ def format_reply_warning(poll: Poll) -> LazyText | None:
     Args:
         poll: The poll.
     """
-    if poll.is_record:
-        return Text("You cannot dispute a record by replying. Use the link instead.")
-    return Text("You cannot object by replying. Use the link instead.") if is_silence_agreement(poll) else None
+    # One sentence serves both, so that an email with a record and a proposal says it once.
+    warning = Text("You cannot object or dispute by replying. Use the link instead.")
+    return warning if poll.is_record or is_silence_agreement(poll) else None

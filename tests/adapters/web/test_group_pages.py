@@ -73,7 +73,8 @@ async def test_overview_offers_pending_items_to_members_only(site: Site, amina: 
     page, public = await amina.get("/harmattan"), await site.make_client().get("/harmattan")
     assert "Book the room" in page.visible_text.partition("Needs you")[2]
     assert "<b>Monday" not in page.text
-    assert "0 of 2" in public.text
+    assert "Monday" in public.visible_text
+    assert 'class="seat' not in public.text, "a poll without votes has no marks"
     assert "Needs you" not in public.visible_text
     assert 'name="press"' not in public.text
 
@@ -185,7 +186,7 @@ async def test_founder_chooses_a_stakeholder_group(site: Site) -> None:
     confirmation = await hana.get(get_email_link(email))
     assert "do you represent" not in confirmation.visible_text
     await hana.click("Create and invite", confirmation)
-    assert 'aria-label="government: 0 of 2"' in re.sub("[\u2068\u2069]", "", (await hana.get(GROUP_PATH)).text).lower()
+    assert "Government 0 of 2" in (await hana.get(f"{GROUP_PATH}/P-1")).visible_text
 
 
 async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Site, email_group: EmailGroup) -> None:
@@ -201,7 +202,7 @@ async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Sit
     assert "All 6 Invited 3 Cannot be reached 1" in page.visible_text
     assert "Unreachable Invitation to femi@example.org bounced" in page.visible_text
     assert "Kofi" not in page.visible_text
-    for form in ("poll.open?question=Tea", "action.add", "reminder.add"):
+    for form in ("poll.open?question=Tea", "action.add"):
         assert "Femi Ade cannot be reached." in (await hana.get(f"{GROUP_PATH}/ask/{form}")).visible_text
     posted = await email_group.create_entity("Vote", "Post poll", question="Meet in April?")
     assert "not reached" in posted.visible_text

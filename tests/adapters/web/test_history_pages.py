@@ -85,7 +85,7 @@ async def test_decision_page_shows_challenges_and_responses(world: World) -> Non
     pages = PublicPages(world.app.engine, "https://example.org")
     await dan.send('/decision challenge D-1 "Too few took part."')
     html = (await fetch_public_page(pages, "/~1/D-1", session)).text
-    assert re.search("Awaiting a response.*Too few took part", html, re.DOTALL)
+    assert re.search("Unanswered.*Too few took part", html, re.DOTALL)
     await ana.send('/decision respond D-1 "Everyone was asked."')
     html = (await fetch_public_page(pages, "/~1/D-1", session)).text
     assert re.search("Outcome maintained.*Too few took part.*Everyone was asked", html, re.DOTALL)

@@ -12,12 +12,12 @@ from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
 
 
-async def test_new_menu_begins_with_the_five_core_features(site: Site) -> None:
+async def test_new_menu_begins_with_the_core_features(site: Site) -> None:
     await create_web_group(site)
     ana = await sign_in_as(site, "ana")
     commands = re.findall(r'<li><a href="/harmattan/ask/([\w.]+)', (await ana.get("/harmattan")).text)
     assert commands[:5] == ["poll.open", "poll.open", "decision.record", "poll.open", "poll.open"]
-    assert commands[5:10] == ["poll.ask", "action.add", "reminder.add", "rotation.create", "digest.schedule"]
+    assert commands[5:9] == ["poll.ask", "action.add", "reminder.add", "rotation.create"]
     assert 'id="new"' not in (await site.make_client().get("/harmattan")).text
 
 

@@ -96,7 +96,7 @@ async def test_names_and_reasons_appear_to_members_after_the_close(site: Site, a
     page = await amina.get("/harmattan/P-1")
     assert "<strong>this</strong> &lt;script&gt;" in page.text
     assert "Too costly" not in page.text
-    assert "card awaited" not in page.text
+    assert "awaited body" not in page.text
     assert (await amina.get("/harmattan/P-1/votes")).status == 404
 
     await site.world.advance(days=15)
@@ -136,7 +136,7 @@ async def test_house_that_missed_its_threshold_is_not_in_favour(site: Site, amin
     await amina.click("Yes", await amina.get("/harmattan/P-1"))
     await site.world.advance(days=15)
     text = (await amina.get("/harmattan/P-1")).visible_text
-    assert "Government 1 voted · 1 notified Yes: 1 Below the threshold" in text
+    assert "Government 1 voted · 1 notified Yes: 1 Below threshold" in text
     assert "Civil society 1 voted Yes: 1 In favour" in text
 
 
@@ -315,3 +315,26 @@ async def test_objector_is_not_called_silent(site: Site) -> None:
     assert "2 took part; 2 were notified and silent" in text
     assert "Private sector 1 took part" in text
     assert text.count("Did not vote") == 1, "only civil society said nothing"
+
+
+async def test_quiet_stakeholder_group_stands_out_only_late_in_a_vote(site: Site, amina: WebClient) -> None:
+    ana = site.world.get_actor("ana")
+    await ana.send('/poll open "Adopt the draft?" closes:"in 10 days"')
+    await ana.send('/consensus "Meet monthly?" closes:"in 10 days"')
+    await ana.send("/vote P-1 yes")
+    await ana.send("/vote P-2 agree")
+    assert 'class="silent"' not in (await amina.get("/harmattan/P-1")).text
+    await site.world.advance(days=7)
+    assert 'class="silent"' in (await amina.get("/harmattan/P-1")).text
+    assert 'class="silent"' not in (await amina.get("/harmattan/P-2")).text
+
+
+async def test_secret_row_omits_the_unreached_once_all_of_it_has_voted(site: Site, amina: WebClient) -> None:
+    ana, ben, chi = map(site.world.get_actor, ("ana", "ben", "chi"))
+    await chi.send('/join "private sector"')
+    await chi.send("/settings messages:off")
+    await ana.send('/poll open "Adopt the draft?" votes:secret closes:"in 10 days"')
+    await ben.send("/vote P-1 yes")
+    assert "not reached" in (await amina.get("/harmattan/P-1")).visible_text
+    await chi.send("/vote P-1 no")
+    assert "not reached" not in (await amina.get("/harmattan/P-1")).visible_text

@@ -64,7 +64,8 @@ def make_withdraw_button(objection: Objection) -> Button:
 
 def make_support_button(objection: Objection) -> Button:
     """Return the button that joins someone else's objection."""
-    return button_for(Text("I also object"), partial(SupportObjection, objection=objection), objection.group_id)
+    label = Text("I also dispute it") if objection.is_about_record else Text("I also object")
+    return button_for(label, partial(SupportObjection, objection=objection), objection.group_id)
 
 
 def make_edit_poll_button(objection: Objection) -> Button:
@@ -225,15 +226,15 @@ def render_response_request(objection: Objection) -> InboxItem:
         news = Text("{name} maintains their objection.", name=name)
     respond = button_for(Text("Respond"), partial(RespondToObjection, objection=objection), objection.group_id)
     lead = _format_response_deadline(objection.poll)
+    subject_lead = Text("Respond to an objection")
+    buttons = (respond, *(list_ways_forward(objection.poll) or (make_details_button(objection.poll),)))
     if objection.is_dispute:
         news = Text("{name} disputes this record.", name=name)
-        choices = (make_edit_record_button(objection.poll), respond, *list_vote_buttons(objection.poll))
-        return _make_inbox_item(objection, Text("Disputed"), news, *choices, quote=objection.text)
-    buttons = list_ways_forward(objection.poll) or (make_details_button(objection.poll),)
-    return replace(
-        _make_inbox_item(objection, lead, news, respond, *buttons, quote=objection.text),
-        subject_lead=Text("Respond to an objection"),
-    )
+        subject_lead = Text("Disputed")
+        buttons = (make_edit_record_button(objection.poll), respond, *list_vote_buttons(objection.poll))
+    item = _make_inbox_item(objection, lead, news, *buttons, quote=objection.text)
+    remedy = format_remedy(verbatim_text(objection.remedy)) if objection.remedy else None
+    return replace(item, subject_lead=subject_lead, detail=to_blocks([Quote(remedy) if remedy else None]))
 
 
 def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Passage]) -> InboxItem:
