@@ -186,7 +186,8 @@ async def test_founder_chooses_a_stakeholder_group(site: Site) -> None:
     confirmation = await hana.get(get_email_link(email))
     assert "do you represent" not in confirmation.visible_text
     await hana.click("Create and invite", confirmation)
-    assert "Government 0 of 2" in (await hana.get(f"{GROUP_PATH}/P-1")).visible_text
+    poll = await hana.get(f"{GROUP_PATH}/P-1")
+    assert "Hana" in poll.visible_text.partition("not responded")[2].partition("Government")[2].partition("Civil")[0]
 
 
 async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Site, email_group: EmailGroup) -> None:
