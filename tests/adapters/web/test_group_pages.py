@@ -187,7 +187,7 @@ async def test_founder_chooses_a_stakeholder_group(site: Site) -> None:
     assert "do you represent" not in confirmation.visible_text
     await hana.click("Create and invite", confirmation)
     poll = await hana.get(f"{GROUP_PATH}/P-1")
-    assert "Hana" in poll.visible_text.partition("not responded")[2].partition("Government")[2].partition("Civil")[0]
+    assert "Government 2 notified" in poll.visible_text
 
 
 async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Site, email_group: EmailGroup) -> None:
