@@ -9,15 +9,15 @@ from collections.abc import Iterable
 import pytest
 
 from bot.i18n.catalog import list_languages
-from scripts.list_untranslated import list_untranslated
-from scripts.translation_coverage import (
+from scripts.i18n.list_untranslated import list_untranslated
+from scripts.i18n.translation_coverage import (
     LiteralOnlyMarkup,
     PseudoLocale,
     fetch_public_page,
     play_script,
     render_output,
 )
-from scripts.update_catalogs import get_message_id, list_translated_forms, read_catalog
+from scripts.i18n.update_catalogs import get_message_id, list_translated_forms, read_catalog
 from tests.adapters.discord.limit_checks import assert_fits_discord
 from tests.adapters.slack.limit_checks import SCENARIO_LANGUAGES, check_slack
 from tests.support.harness import World

@@ -20,7 +20,7 @@ from adapters.web.pages import GROUP, list_pages
 from bot.addresses import ChannelRef
 from bot.contracts.interactions import Reply, Request, RequestSource, SystemActor
 from bot.engine.queries import run_queries
-from scripts.translation_coverage import fetch_public_page
+from scripts.i18n.translation_coverage import fetch_public_page
 from storage.db.base import get_table
 from storage.digests.pinned_card import (
     PINNED_CARD_KIND,

@@ -2,9 +2,9 @@
 
 Usage:
 
-    python -m scripts.update_catalogs               update all catalogues
-    python -m scripts.update_catalogs de            also create a new one
-    python -m scripts.update_catalogs de de.po      also merge translations from a file
+    python -m scripts.i18n.update_catalogs               update all catalogues
+    python -m scripts.i18n.update_catalogs de            also create a new one
+    python -m scripts.i18n.update_catalogs de de.po      also merge translations from a file
 
 The bot does not need this module at run time. Messages are extracted from the syntax tree, because Babel's
 Python extractor misses those that are nested in the arguments of others.

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.i18n.catalog import list_languages
-from scripts.update_catalogs import (
+from scripts.i18n.update_catalogs import (
     EnglishMessageForms,
     build_message_template,
     get_message_id,

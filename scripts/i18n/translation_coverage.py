@@ -2,8 +2,8 @@
 
 Usage:
 
-    python -m scripts.translation_coverage de > de.po
-    python -m scripts.update_catalogs de de.po    # After translating de.po.
+    python -m scripts.i18n.translation_coverage de > de.po
+    python -m scripts.i18n.update_catalogs de de.po    # After translating de.po.
 
 The messages are found by running scenarios in a pseudo-locale that translates each message as its number,
 so there is no list to maintain.
@@ -36,7 +36,7 @@ from bot.rendering.plain_text import (
     render_plain_text,
     render_push_notification_text,
 )
-from scripts.update_catalogs import (
+from scripts.i18n.update_catalogs import (
     build_message_template,
     format_catalog,
     get_message_id,

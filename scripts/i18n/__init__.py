@@ -1,0 +1,1 @@
+"""Scripts for translators: update the catalogues, and list what is still in English."""
