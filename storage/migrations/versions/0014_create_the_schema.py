@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "0013"
+revision = "0014"
 down_revision = None
 branch_labels = None
 depends_on = None
@@ -404,7 +404,7 @@ def upgrade() -> None:
         sa.Column("mailbox_digest", sa.String(), nullable=False),
         sa.Column("message_subject", sa.String(), nullable=False),
         sa.Column("is_invitation", sa.Boolean(), nullable=False),
-        sa.Column("has_new_poll", sa.Boolean(), nullable=False),
+        sa.Column("uses_reserve", sa.Boolean(), nullable=False),
         sa.Column("queued_at", sa.DateTime(timezone=True), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_invitee_email_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_invitee_email")),
@@ -921,6 +921,7 @@ def upgrade() -> None:
         sa.Column("duration_minutes", sa.Integer(), nullable=False),
         sa.Column("series", sa.Text(), nullable=True),
         sa.Column("occurrence_at", sa.DateTime(timezone=True), nullable=False),
+        sa.Column("previous_id", sa.Integer(), nullable=True),
         sa.Column("resumes_after", sa.DateTime(timezone=True), nullable=True),
         sa.Column("creator_number", sa.Integer(), nullable=False),
         sa.Column("event_address", sa.String(), nullable=True),
@@ -941,12 +942,14 @@ def upgrade() -> None:
             name=op.f("fk_meeting_group_id_creator_number_participant"),
         ),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_meeting_group_id_group")),
+        sa.ForeignKeyConstraint(["previous_id"], ["meeting.id"], name=op.f("fk_meeting_previous_id_meeting")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_meeting")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_meeting_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_meeting_key")),
         sqlite_autoincrement=True,
     )
     with op.batch_alter_table("meeting", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_meeting_previous_id"), ["previous_id"], unique=False)
         batch_op.create_index("ix_meeting_start", ["group_id", "state", "starts_at"], unique=False)
 
     op.create_table(
@@ -1471,6 +1474,7 @@ def upgrade() -> None:
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("agreed_on", sa.Date(), nullable=False),
         sa.Column("needs_confirmation", sa.Boolean(), nullable=False),
+        sa.Column("is_by_facilitator", sa.Boolean(), nullable=False),
         sa.Column("replaced_poll_id", sa.Integer(), nullable=True),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_agreement_poll_id_poll")),
         sa.ForeignKeyConstraint(["replaced_poll_id"], ["poll.id"], name=op.f("fk_agreement_replaced_poll_id_poll")),
@@ -2129,6 +2133,7 @@ def upgrade() -> None:
         sa.Column("reason_salt", sa.String(), nullable=False),
         sa.Column("cast_at", sa.DateTime(timezone=True), nullable=False),
         sa.Column("entered_by_number", sa.Integer(), nullable=True),
+        sa.Column("is_by_facilitator", sa.Boolean(), nullable=False),
         sa.Column("changed_seq", sa.Integer(), nullable=True),
         sa.Column("is_inherited", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(
