@@ -33,7 +33,6 @@ _PICTURE = re.compile(
     r'<picture>\s*<source [^>]*srcset="(.+?)">\s*<img src="(.+?)"[^>]* alt="(.+?)"[^>]*>\s*</picture>'
 )
 _CONVERSATION_FENCE = re.compile(r"```play$", re.MULTILINE)
-_SUBPAGES = {"decisions/README": "0*"}
 
 
 def setup(app: Sphinx) -> None:
@@ -49,8 +48,6 @@ def convert_page(app: Sphinx, name: str, source: list[str]) -> None:
     text = _CONVERSATION_FENCE.sub("```text", text)
     if name == root_doc:
         text += "".join(map(_make_navigation, text.split("\n## ")[1:]))
-    elif name in _SUBPAGES:
-        text += f"\n```{{toctree}}\n:hidden:\n:glob:\n{_SUBPAGES[name]}\n```\n"
     source[0] = text
 
 

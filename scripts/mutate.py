@@ -2,7 +2,9 @@
 
 Cosmic Ray's own runner changes files in place, and starts all tests anew for each mutant. This one collects them once,
 replaces functions in a forked process, and runs only the tests that reach the changed statement.
-See docs/development/mutation-testing.md.
+It mutates only the bodies of functions, in memory, and the same seed draws the same mutants until their files change.
+The score is a lower bound, because the tests of each mutant stop after `--seconds`. We do not use mutmut, because it
+skips decorated functions, which include all handlers. See docs/development/testing.md.
 """
 
 from __future__ import annotations

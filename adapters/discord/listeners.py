@@ -2,6 +2,9 @@
 
 Commands arrive through the client's command tree, and component clicks and modal submissions in
 `on_interaction`. Their responses are sent by `responses.py`.
+
+A dispatcher of our own would be slightly faster, but contributors who know discord.py look for these. No view is kept
+in memory, because each button's payload is complete.
 """
 
 from __future__ import annotations

@@ -3,6 +3,9 @@
 `_ROWS` chooses the commands. Their options come from the declarations (see `PickerOption`). Modules and plugins
 add no rows, because Discord cannot vary its picker by channel; `/convenor` runs their commands.
 `command_tree.py` turns this layout into `discord.app_commands` objects.
+
+The rows are chosen by hand, because a picker with every command would be too long to read. A command's main options
+are required, because Discord may drop text that is typed outside an option.
 """
 
 from __future__ import annotations

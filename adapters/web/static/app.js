@@ -1,5 +1,13 @@
 // Progressive enhancement: every page also works without this script.
-// Except for live cards, the server sends whole pages. See docs/development/web-pages.md for the attributes that are used here.
+// Except for live cards, the server sends whole pages.
+// Commands are sent in the background, and the page is updated in place. Elements are matched by their id, so each row
+// that contains a field needs one. Templates ask for more with these attributes:
+//
+// data-refresh       Each change posts this form with `refresh`, and updates everything except the focused field.
+// data-live          While the tab is visible, this card is fetched again every `data-seconds`. See `Page.live_cards`.
+// data-follows-main  This element is updated together with `main`. It needs an id.
+// data-in-place      The forms inside this element are also sent in the background, like those of the demo's chat.
+// data-close         This link closes its dialog or toast.
 
 const COMMAND_URL = "/do";
 const FIELDS = "input:not([type=hidden], [type=submit]), select, textarea";

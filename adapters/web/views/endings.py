@@ -1,4 +1,8 @@
-"""How a command ends in the browser: with a toast on a page, or else in a sheet."""
+"""How a command ends in the browser: with a toast on a page, or else in a sheet.
+
+A change ends on a page, normally that of the item which it created or changed. The toast has a few words and **Undo**,
+and a warning in the reply becomes a banner. A form, a question, an error or a secret is shown in a sheet instead.
+"""
 
 from __future__ import annotations
 

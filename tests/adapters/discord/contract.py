@@ -1,6 +1,6 @@
 """Validation of requests against Discord's published API contract.
 
-CONVENOR_CONTRACTS names the folder of these files. CONTRIBUTING.md says where they are published.
+CONVENOR_CONTRACTS names the folder of these files. docs/development/testing.md says where they are published.
 """
 
 from __future__ import annotations

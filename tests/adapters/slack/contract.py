@@ -1,6 +1,6 @@
 """Slack's published contracts: schemas for blocks, views and manifests, and the API reference.
 
-CONVENOR_CONTRACTS names the folder of these files. CONTRIBUTING.md says where they are published.
+CONVENOR_CONTRACTS names the folder of these files. docs/development/testing.md says where they are published.
 """
 
 from __future__ import annotations
