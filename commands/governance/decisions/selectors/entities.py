@@ -9,7 +9,7 @@ from bot.contracts.interactions import Suggestion, SystemActor
 from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
-from bot.i18n import Text, verbatim_text
+from bot.i18n import Code, Text, verbatim_text
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.governance.decisions.schemas import DecisionListItem
@@ -49,6 +49,13 @@ def get_decision(ctx: Context, raw: str, *, is_key: bool) -> Decision:
         decision = decisions.find_by_key(ctx.tx, raw)
     elif raw.strip()[:1] in "pP":
         decision = decisions.find_by_poll_number(ctx.tx, ctx.group.id, parse_short_id_number(raw, "p"))
+        if decision is None and (number := parse_short_id_number(raw, "p")):
+            text = Text(
+                "No decision matches “{input}”. To view a poll, or a record that is not yet final, use {command}.",
+                input=raw,
+                command=Code(f"/poll show P-{number}"),
+            )
+            raise not_found_error(text)
     else:
         decision = decisions.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(raw, "d"))
     if decision is None or not (is_job or decision.group_id == ctx.group.id):
