@@ -56,7 +56,6 @@ class DigestContent:
     finished: tuple[SummaryItem, ...] = ()
     due_soon: tuple[SummaryItem, ...] = ()
     undated: tuple[SummaryItem, ...] = ()
-    unconfirmed_turns: tuple[SummaryItem, ...] = ()
     member_states: tuple[SummaryItem, ...] = ()
     """The members who are not notified. Only a full digest names them."""
     unreached: tuple[SummaryItem, ...] = ()
@@ -74,7 +73,7 @@ class DigestContent:
     def stuck(self) -> tuple[SummaryItem, ...]:
         """What is held up, apart from the reader's own duties."""
         ended = (item for item in self.undecided if item.is_urgent)
-        return *self.polls_at_risk, *self.unconfirmed_turns, *ended, *self.overdue, *self.unreached
+        return *self.polls_at_risk, *ended, *self.overdue, *self.unreached
 
     @property
     def to_resolve(self) -> tuple[SummaryItem, ...]:
@@ -183,7 +182,6 @@ def remove_repeats(content: DigestContent, counts: Mapping[str, LazyText]) -> Di
         overdue=claim(map(add_state, content.overdue)),
         due_soon=claim(map(add_state, content.due_soon)),
         progress=claim(map(add_count, content.progress)),
-        unconfirmed_turns=claim(content.unconfirmed_turns),
         key_dates=claim(content.key_dates),
         upcoming=claim(map(add_count, content.upcoming)),
         undated=claim(map(add_count, content.undated))

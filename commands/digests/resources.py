@@ -74,7 +74,6 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
         overdue=_make_section(ctx, content.overdue),
         finished=_make_section(ctx, content.finished),
         due_soon=_make_section(ctx, [*map(views.make_dated_item, content.due_soon)]),
-        unconfirmed_turns=_make_section(ctx, content.unconfirmed_turns),
         member_states=_make_section(ctx, content.member_states),
         updates=_make_section(ctx, content.updates + content.progress),
         key_dates=_make_section(ctx, [*map(views.make_dated_item, content.key_dates)]),

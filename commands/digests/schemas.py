@@ -110,7 +110,6 @@ class Digest(Schema):
     overdue: DigestSection
     finished: DigestSection
     due_soon: DigestSection
-    unconfirmed_turns: DigestSection
     member_states: DigestSection
     """The members who get no notifications. Only coordinators see entries."""
     updates: DigestSection

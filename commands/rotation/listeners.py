@@ -18,6 +18,7 @@ from bot.i18n import LazyText, Text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.rotation import notifications
+from commands.rotation.domain.confirmation import is_meeting_over
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.roster import make_roster
 from commands.rotation.selectors import plans
@@ -43,7 +44,8 @@ def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | Membe
     is_own = ctx.membership_or_none is not None and ctx.membership.participant_number in changed
     for turn in held:
         holders = (holder for holder in turn.holders if holder.participant_number in changed)
-        if turn.is_unfinished and all(holder.state == AssigneeStatus.AWAY for holder in holders):
+        is_needed = turn.is_unfinished and not is_meeting_over(turn, ctx.now)
+        if is_needed and all(holder.state == AssigneeStatus.AWAY for holder in holders):
             takeover = notices.format_turn_takeover(turn, ctx.now, is_own=is_own)
             warnings = notifications.make_cover_forecast(ctx, turn).format_warnings()
             return join_sentences(takeover, *map(mark_warning, warnings))

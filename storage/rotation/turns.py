@@ -74,8 +74,6 @@ class AssigneeStatus(StrEnum):
     DECLINED_AS_BACKUP = "declined_as_backup"
     """They were only the backup, and declined."""
     SWAPPED = "swapped"
-    TAKEN_OVER = "taken_over"
-    """They did not answer, and the backup took it."""
     DISPLACED = "displaced"
     """They had not answered when somebody volunteered. The turn's next assignment is that volunteer's."""
     RECLAIMED = "reclaimed"
@@ -83,7 +81,7 @@ class AssigneeStatus(StrEnum):
     OVERRIDDEN = "overridden"
     """A coordinator chose somebody else."""
     UNAVAILABLE = "unavailable"
-    """They are away, or do not take part any more."""
+    """They are away, cannot be reached, or do not take part any more."""
 
 
 _HOLDING_STATUSES: Final = (
@@ -109,6 +107,8 @@ class TurnAssignment(Model, table=True):
     region: str = personal_column()
     state: AssigneeStatus = enum_column(AssigneeStatus)
     changed_at: datetime = datetime_column()
+    is_unreachable: bool = False
+    """Whether the turn is about to begin, and they have neither answered nor any way to hear of it."""
 
     participant: Participant = participant_relationship("TurnAssignment.participant_number")
     stakeholder: StakeholderGroup | None = Relationship(sa_relationship_kwargs={"lazy": "joined"})

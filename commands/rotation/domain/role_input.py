@@ -22,7 +22,7 @@ FACILITATOR_ROLE_NAME: Final = "facilitator"
 _FIXED_ROLES: Final = frozenset(role.value for role in Role if role is not Role.FACILITATOR)
 _SHORT_ID_PATTERN: Final = r"([a-z][-\s]?)?[0-9]+"
 _FILLER_PATTERN: Final = (
-    r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}|{please}) )+| (?:rota|{rotation})$"
+    r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|as|{of}|{please}) )+| (?:rota|{rotation})$"
 )
 """Words around a role that are not part of its name, as in "a scribe rotation"."""
 EVERY_MEETING: Final = "every meeting"
@@ -46,14 +46,19 @@ def parse_turn_schedule(text: str) -> SeriesPhrase:
     return parse_series_phrase(text)
 
 
+def remove_filler_words(text: str) -> str:
+    """Return the name of a role without the words around it: "scribe" for "a scribe rotation"."""
+    words = " ".join(text.split()).strip(",;:.-– ") or text
+    return compile_localized_pattern(_FILLER_PATTERN).sub("", words) or words
+
+
 def parse_role_name(text: str) -> str:
     """Parse the name of a role to rotate, removing filler words and mapping "chair" to "facilitator".
 
     Raises:
         ParseError: It is a membership role that cannot rotate, looks like a short id, or has a mention.
     """
-    words = " ".join(text.split()).strip(",;:.-– ") or text
-    words = compile_localized_pattern(_FILLER_PATTERN).sub("", words) or words
+    words = remove_filler_words(text)
     normalized = words.casefold()
     if normalized in _FIXED_ROLES:
         command = Code("/member role")

@@ -21,7 +21,7 @@ from storage.rotation import turns
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
 
 _STATUS_AFTER_COVER: Final = {
-    AssigneeStatus.AWAITING_CONFIRMATION: AssigneeStatus.TAKEN_OVER,
+    AssigneeStatus.AWAITING_CONFIRMATION: AssigneeStatus.UNAVAILABLE,
     AssigneeStatus.AWAY: AssigneeStatus.UNAVAILABLE,
     AssigneeStatus.STEPPING_DOWN: AssigneeStatus.HANDED_OVER,
 }
@@ -58,7 +58,7 @@ def take_over_turn(ctx: Context, turn: Turn, kind: TurnOfferKind) -> None:
     elif confirmation.has_vacancy(turn):
         replaced = []
     elif kind is TurnOfferKind.BACKUP:
-        holder, *_ = confirmation.list_replaceable_holders(turn, ctx.now)
+        holder, *_ = confirmation.list_unable_holders(turn)
         replaced = [(holder, _STATUS_AFTER_COVER[holder.state])]
     else:
         replaced = [(holder, AssigneeStatus.UNAVAILABLE) for holder in turn.holders[-1:]]
@@ -76,7 +76,7 @@ def take_over_turn(ctx: Context, turn: Turn, kind: TurnOfferKind) -> None:
 
 
 def volunteer_for_turn(ctx: Context, turn: Turn) -> None:
-    """Give a rotation's next turn to the caller. The holder whom they displace becomes its backup.
+    """Give the running or next turn to the caller. A holder who merely had not answered becomes its backup.
 
     Raises:
         CommandError: The caller cannot volunteer for it.
@@ -92,7 +92,24 @@ def volunteer_for_turn(ctx: Context, turn: Turn) -> None:
     )
     with planning.replan_on_exit(ctx):
         planning.mark_planned_turn_as_assigned(ctx, turn)
+        if displaced and displaced.state != AssigneeStatus.AWAITING_CONFIRMATION:
+            turns.release_assignee(ctx.tx, turn, displaced, _STATUS_AFTER_COVER[displaced.state], ctx.now)
+            displaced = None
         turns.add_volunteer(ctx.tx, turn, state.members_by_number[number].as_turn_holder, displaced, ctx.now)
+
+
+def _step_down(ctx: Context, turn: Turn, holder: TurnAssignment) -> None:
+    """Have a running turn covered. A volunteer for a plain role returns it, if its former holder can still serve."""
+    displaced = turn.find_displaced(holder.participant_number)
+    if (
+        displaced
+        and displaced.participant_number == turn.backup_number
+        and confirmation.can_change_hands(turn, ctx.now)
+    ):
+        turns.release_assignee(ctx.tx, turn, holder, AssigneeStatus.DECLINED, ctx.now)
+        turn.add_assignment(displaced.as_turn_holder, AssigneeStatus.AWAITING_CONFIRMATION, ctx.now)
+    else:
+        holder.set_state(AssigneeStatus.STEPPING_DOWN, ctx.now)
 
 
 def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> None:
@@ -116,7 +133,7 @@ def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> 
             change_notices.add_change_notice(ctx, audit_seq, turn.rotation.role, requester, speed=Speed.AT_ONCE)
             turns.cancel_swap_requests(tx, turn.id)
         elif holder and turn.state == TurnStatus.RUNNING:
-            holder.set_state(AssigneeStatus.STEPPING_DOWN, ctx.now)
+            _step_down(ctx, turn, holder)
         elif holder:
             planning.mark_planned_turn_as_assigned(ctx, turn)
             turns.release_assignee(tx, turn, holder, AssigneeStatus.DECLINED, ctx.now)

@@ -12,7 +12,7 @@ from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.rotation import permissions
 from commands.rotation.domain.changes import OptOutChange
-from commands.rotation.domain.confirmation import list_replaceable_holders
+from commands.rotation.domain.confirmation import list_unable_holders
 from commands.rotation.selectors import entities
 from commands.rotation.services import planning
 from commands.rotation.views import overview
@@ -111,7 +111,7 @@ def _list_replaced_holders(ctx: Context, turn: Turn, person: PersonRef | None) -
     if person is None:
         if len(turn.holders) < turn.rotation.holders_per_turn:
             return []
-        return (list_replaceable_holders(turn, ctx.now) or turn.holders)[:1]
+        return (list_unable_holders(turn) or turn.holders)[:1]
     member = memberships.find_member(ctx.tx, person.membership_id) if person.membership_id is not None else None
     holder = turn.find_holder(member.participant_number) if member else None
     if holder is None:

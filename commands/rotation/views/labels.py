@@ -155,7 +155,7 @@ def format_inability(holder: TurnAssignment) -> LazyText:
     name = format_names([holder])
     match holder.state:
         case AssigneeStatus.AWAITING_CONFIRMATION:
-            return Text("{name} has not confirmed.", name=name)
+            return Text("{name} cannot be reached.", name=name)
         case AssigneeStatus.AWAY:
             return Text("{name} is away.", name=name)
         case _:
@@ -195,7 +195,7 @@ def format_decline_label(turn: Turn) -> Text:
 
 def make_volunteer_button(turn: Turn) -> Button:
     """Build the button that volunteers for a turn. It names the turn, so that an old one cannot take a later turn."""
-    label = Text("Volunteer for {day}", day=ShortDay(turn.starts_at))
+    label = Text("Volunteer for {day}", day=ShortDay(turn.starts_at)) if turn.is_upcoming else Text("Take over now")
     return button_for(label, partial(ConfirmTurn, turn=turn), turn.group_id)
 
 

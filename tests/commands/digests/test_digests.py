@@ -180,12 +180,10 @@ async def test_digest_reports_progress(world: World) -> None:
     assert (digest.count("Draft the survey"), digest.count("shared folder")) == (1, 1)
     assert "Thu 10 Dec · Book a room (cleo)" in digest
     assert "Print the report" not in digest
-    assert "Scribe from Thu 10 Dec\nben (government) has not confirmed." in digest
+    assert "Thu 10 Dec · Scribe: ben (government)" in digest
     (public,) = (post for post in monday.posts if "Digest for" in post)
     assert "Draft the survey · Fri 4 Dec" in public
-    assert not any(words in public for words in ("shared folder", "cleo", "not confirmed"))
-    await ben.send("/rotation accept T-1")
-    assert "not confirmed" not in (await ana.send("/digest show")).text
+    assert not any(words in public for words in ("shared folder", "cleo"))
 
 
 async def test_digest_includes_the_whole_daily_message_of_that_morning(world: World) -> None:

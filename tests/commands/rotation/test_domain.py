@@ -15,7 +15,6 @@ from hypothesis import strategies as st
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
 from bot.ids import ParticipantNumber
-from commands.rotation.domain.confirmation import get_time_to_ask_backup
 from commands.rotation.domain.order import (
     FutureTurn,
     HolderChanges,
@@ -350,29 +349,6 @@ def test_last_day_of_a_turn_is_the_day_before_the_next_starts(
     paris = ZoneInfo("Europe/Paris")
     begins, over = datetime(*starts, tzinfo=paris), datetime(*ends, tzinfo=paris)  # type: ignore[arg-type, misc]
     assert TurnPeriod(begins, over).get_last_day("Europe/Paris").astimezone(paris).date() == date(*last)
-
-
-@pytest.mark.parametrize(
-    ("starts", "asked_on", "backup"),
-    [
-        ((10, 9), (3, 9), (8, 0)),
-        ((7, 9), (1, 9), (4, 0)),  # Saturday moves to the Friday before.
-        ((10, 9), (8, 15), (9, 15)),  # A holder who was asked late has a day to respond.
-        ((7, 9), (4, 15), (7, 15)),  # The weekend is skipped, so the turn has already begun.
-    ],
-)
-def test_backup_is_asked_on_a_working_day_before_the_turn(
-    starts: tuple[int, int], asked_on: tuple[int, int], backup: tuple[int, int]
-) -> None:
-    """Each pair is a day and an hour in December 2026."""
-    begins, asked_at, expected = (datetime(2026, 12, day, hour, tzinfo=UTC) for day, hour in (starts, asked_on, backup))
-    assert get_time_to_ask_backup(begins, asked_at, "UTC", ()) == expected
-
-
-def test_backup_is_asked_during_a_holiday_that_leaves_no_working_day() -> None:
-    begins, asked_at, expected = (datetime(2026, 12, day, tzinfo=UTC) for day in (14, 7, 11))
-    holidays = (DayRange(date(2026, 12, 5), date(2026, 12, 13)),)
-    assert get_time_to_ask_backup(begins, asked_at, "UTC", holidays) == expected
 
 
 # Breaking ties

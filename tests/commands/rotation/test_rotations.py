@@ -146,41 +146,25 @@ async def test_declined_turn_is_reassigned_and_the_decline_can_be_undone(world: 
     assert await list_audit_facts(world, "turn.declined") == [{}, {}], "the reason is nobody's business but theirs"
 
 
-async def test_unresponsive_holder_keeps_the_turn_unless_the_backup_accepts(world: World) -> None:
-    _, (first, second, third, _) = await start_rotation(world)
-    assert (await second.send("/rotation decline T-1", expect="refusal")).error_code is ErrorCode.CONFLICT, (
-        "it is too early"
-    )
+async def test_unanswered_turn_is_its_holders(world: World) -> None:
+    people, (_, backup, *_) = await start_rotation(world)
+    await world.advance_to(FIRST_TURN_START - timedelta(hours=1))
+    assert "Tue 8 Dec" not in await read_inbox_text(backup)
+    assert "Nothing needs you" in await read_inbox_text(people["zed"])
+    await backup.send("/rotation decline T-1", expect="refusal")
+
+
+async def test_backups_are_asked_if_the_holder_cannot_be_reached(world: World) -> None:
+    people, (first, second, third, _) = await start_rotation(world)
+    await first.send("/settings messages:off")
+    reason = f"{first.name} cannot be reached."
     response = await world.advance_to(FIRST_TURN_START - 2 * DAY)
-    question = f"{first.name} has not confirmed."
-    assert [question in text for text in response.list_dms(second.name)] == [True]
-    assert question in await read_inbox_text(second)
-    assert (await second.send("/turn no T-1")).text.startswith(
-        f"{first.name} will keep the turn. {third.name} will be notified"
-    )
-    assert question in await read_inbox_text(third), "there is another backup"
+    assert [reason in text for text in response.list_dms(second.name)] == [True]
+    await second.send("/turn no T-1")
+    await world.advance(days=1)
+    assert reason in await read_inbox_text(people["zed"])
     await third.send("/turn yes T-1")
     assert (await list_turn_holders(world))[0] == third.name
-    assert f"It is now assigned to {third.name} (" in await read_inbox_text(first)
-    assert (
-        f"{first.name} did not respond, so {third.name} took over as the backup."
-        in (await first.send("/rotation show T-1 section:order")).text
-    )
-
-
-async def test_member_asked_late_has_a_day_to_respond(world: World) -> None:
-    """The rotation is created on a Friday, and its first turn starts on Monday."""
-    people = map_by_name(await create_group(world, members=ROTATION_MEMBERS, charter="balanced"))
-    await world.advance(days=3)
-    await people["zed"].send('/rotation create "facilitator" "every monday 14:00"')
-    asked_members = [name for name in people if "Can you facilitate" in await read_inbox_text(people[name])]
-    assert asked_members == (await list_turn_holders(world))[:1]
-    for name in people:
-        assert "There has been no response" not in await read_inbox_text(people[name])
-    await world.advance_to(FIRST_TURN_START - DAY - timedelta(hours=2))
-    assert any([f"{asked_members[0]} has not confirmed." in await read_inbox_text(people[name]) for name in people]), (
-        "on Monday at noon"
-    )
 
 
 async def test_unconfirmed_turn_starts_as_planned(world: World) -> None:

@@ -10,7 +10,7 @@ import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view
-from tests.support.harness import World
+from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.rotations import (
     DAY,
@@ -18,6 +18,7 @@ from tests.support.scenarios.rotations import (
     ROTATION_MEMBERS,
     WEEK,
     list_turn_holders,
+    read_inbox_text,
     start_rotation,
 )
 
@@ -117,17 +118,74 @@ async def test_displaced_holder_is_next_in_a_chosen_order(world: World) -> None:
     assert await list_turn_holders(world) == ["cleo", "ana", "ben", "dan", "ana", "ben"]
 
 
-async def test_eager_volunteer_wins_no_turns_for_their_stakeholder_group(world: World) -> None:
-    """Ana volunteers each Friday, when she may also have been asked as the backup."""
+async def start_scribes(world: World, schedule: str = "every monday") -> list[Actor]:
+    """Advance to Tuesday 8 December, in Ana's unanswered turn. No stakeholder groups rotate."""
+    actors = await create_group(world)
+    if schedule == "every meeting":
+        await actors[0].send('/meet "Call" "every monday 14:00"')
+    await actors[0].send(f'/rotation create "scribe" "{schedule}" pool:"@ana, @ben, @cleo, @dan"')
+    await world.advance(days=7)
+    return [*actors]
+
+
+@pytest.mark.parametrize("words", ["", "scribe", "as scribe", "for the scribe rotation", "R-1"])
+async def test_running_turn_in_a_plain_role_is_taken_and_taken_back(world: World, words: str) -> None:
+    ana, _, cleo, dan = await start_scribes(world)
+    await cleo.send(f"/wg volunteer {words}")
+    assert (await list_turn_holders(world))[0] == "cleo"
+    await world.advance(hours=1)
+    await ana.click("Keep my turn")
+    assert (await list_turn_holders(world))[:4] == ["ana", "ben", "cleo", "dan"]
+    await dan.send("/rotation accept T-1", expect="refusal")
+
+
+async def test_running_turn_returns_on_undo_and_counts_for_nobody_else(world: World) -> None:
+    _, _, cleo, _ = await start_scribes(world)
+    await world.advance(days=4)
+    await cleo.send("/wg volunteer")
+    await cleo.click("Undo")
+    assert (await list_turn_holders(world))[:4] == ["ana", "ben", "cleo", "dan"]
+
+
+async def test_volunteer_covers_a_declined_turn_for_good(world: World) -> None:
+    ana, _, cleo, _ = await start_scribes(world)
+    await ana.send("/rotation decline T-1")
+    await cleo.send("/wg volunteer")
+    await cleo.click("Undo")
+    assert (await list_turn_holders(world))[0] == "cleo"
+
+
+async def test_plain_role_is_served_twice_running_only_if_no_stakeholder_groups_rotate(world: World) -> None:
+    ana, *_ = await start_scribes(world)
+    await ana.send("/wg volunteer")
+    assert (await list_turn_holders(world))[:2] == ["ana", "ana"]
+    await ana.send('/rotation create "host" "every monday" starts:today')
+    host = world.get_actor((await list_turn_holders(world, 2))[0])
+    assert "two turns in a row" in (await host.send("/wg volunteer host", expect="refusal")).text
+
+
+@pytest.mark.all_modules
+async def test_turn_for_a_past_meeting_needs_neither_cover_nor_a_volunteer(world: World) -> None:
+    ana, ben, cleo, _ = await start_scribes(world, "every meeting")
+    await world.advance(days=1)
+    await ana.send("/away until:2026-12-20")
+    assert "Can you take over" not in await read_inbox_text(ben)
+    await cleo.send("/wg volunteer")
+    assert (await list_turn_holders(world))[:2] == ["ana", "cleo"]
+
+
+@pytest.mark.parametrize(("role", "days"), [("facilitator", 3), ("scribe", 0), ("scribe", 3)])
+async def test_eager_volunteer_wins_no_turns_for_their_stakeholder_group(world: World, role: str, days: int) -> None:
+    """Ana volunteers each Tuesday or Friday, in the first or the second half of the running turn."""
     weeks = 6
     members = {"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": CIVIL, "dan": "private sector"}
     ana, *_ = await create_group(world, members=members)
-    await ana.send('/rotation create facilitator "every monday"')
-    await world.advance(days=3)
+    await ana.send(f'/rotation create role:{role} every:"every monday"')
+    await world.advance(days=days)
     for _ in range(weeks):
         await ana.send("/rotation volunteer", expect="any")
         await world.advance(weeks=1)
     holders = (await list_turn_holders(world))[:weeks]
     counts = Counter(members[name] for name in holders)
-    assert "ben" not in holders
+    assert role == "scribe" or "ben" not in holders
     assert max(counts.values()) - min(counts[group] for group in members.values()) <= 1

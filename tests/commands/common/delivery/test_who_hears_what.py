@@ -99,14 +99,16 @@ async def test_notifications_of_a_secret_ballot_do_not_depend_on_voting(tea: Cha
     assert tea.list_times("ben", "Adopt?") == tea.list_times("dan", "Adopt?") == expected
 
 
-async def test_coordinators_hear_of_an_unconfirmed_turn_on_the_working_day_before(tea: ChatAndEmailWorld) -> None:
+async def test_coordinators_hear_of_an_unreachable_holder_on_the_working_day_before(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/rotation create facilitator "every monday" pool:"@ben, @cleo, @dan"')
+    await tea.send("ben", "/settings messages:off")
     await advance_to(tea, 6)
     assert tea.list_times("ana", "Needs cover") == ["Fri 4 09:00"]
 
 
-async def test_coordinators_hear_of_an_unconfirmed_turn_before_a_holiday(tea: ChatAndEmailWorld) -> None:
+async def test_coordinators_hear_of_an_unreachable_holder_before_a_holiday(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/rotation create facilitator "every monday" pool:"@ben, @cleo, @dan"')
+    await tea.send("ben", "/settings messages:off")
     await tea.send("ana", '/group pause "4 december to 6 december"')
     await advance_to(tea, 6)
     assert tea.list_times("ana", "Needs cover") == ["Thu 3 09:00"]

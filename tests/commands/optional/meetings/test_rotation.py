@@ -90,6 +90,7 @@ async def test_backup_is_not_asked_again_because_of_new_dates(world: World, sche
     ana, *_ = await create_group(world)
     await ana.send('/meet "Plenary" "every other thursday 14:00 starting 10 december"')
     await ana.send(f'/rotation create "scribe" "{schedule}" pool:"@ben, @cleo, @dan"')
+    await world.get_actor("ben").send("/settings messages:off")
     assert "You are the backup" in "".join((await world.advance(days=7, hours=2)).list_dms("cleo"))
     changed = await ana.send(line)
     later = await world.advance(days=6)
