@@ -13,6 +13,7 @@ from datetime import datetime, timedelta
 from hashlib import sha256
 from typing import Generic
 
+from adapters.common.command_paths import ENTERED_FOR_PARAM, VOTE_PATH
 from adapters.common.links.claims import LinkClaims, OpenedLink, PageClaims, SessionClaims
 from bot.blocks import Block, Button, ListItem
 from bot.contracts.interactions import Request
@@ -118,7 +119,7 @@ class LinkScopeGuard(Generic[T]):
     async def is_request_in_scope(self, page: PageClaims, request: Request) -> bool:
         """Return whether a request stays within the scope of the page's link.
 
-        Cancelling always does. Unknown commands, and those for facilitators or coordinators, never do.
+        Cancelling always does. Unknown and privileged commands never do.
         """
         if request.path == CANCEL_CONFIRMATION_PATH:
             return True
@@ -166,12 +167,17 @@ class LinkScopeGuard(Generic[T]):
     def is_command_in_scope(self, page: PageClaims, path: str, arguments: Mapping[str, str]) -> bool:
         """Return whether the page's link can still run a command after its first use."""
         signature = self._engine.signatures.get(path)
-        if signature is None or signature.command.permission in (
-            Permission.FACILITATOR,
-            Permission.COORDINATOR,
-        ):
-            return False  # Privileged commands affect other people, so a personal link cannot run them.
+        if signature is None or _is_privileged(signature, arguments):
+            return False
         return page.link is not None and _hash_targets(signature, arguments) <= set(page.link.scope_hashes)
+
+
+def _is_privileged(signature: CommandSignature, arguments: Mapping[str, str]) -> bool:
+    """Return whether a request uses power over other people, such as cancelling a poll or entering their vote."""
+    command = signature.command
+    is_for_officers = command.permission in (Permission.FACILITATOR, Permission.COORDINATOR)
+    enters_vote = signature.path == VOTE_PATH and bool(arguments.get(ENTERED_FOR_PARAM))
+    return is_for_officers or command.manages_entity or enters_vote
 
 
 def _hash_page(page: PageClaims) -> str:

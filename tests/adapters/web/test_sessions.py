@@ -11,6 +11,8 @@ from bot.contracts.interactions import Form, Reply
 from bot.framework.payloads import decode_payload, encode_payload
 from bot.ports.store import MAX_INVITATIONS_PER_DAY
 from bot.rendering.plain_text import render_plain_reply
+from commands.polls.commands.editing import AddPollOption
+from commands.polls.permissions import MANAGE_MENU_COMMANDS
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.harness import Actor
 from tests.support.scenarios.invitations import (
@@ -474,11 +476,14 @@ async def test_used_link_has_no_facilitator_permissions(site: Site) -> None:
     hla, forwarded = site.make_client(), site.make_client()
     await hla.click("Yes", await hla.get(link))
     action, form_data = (await forwarded.get(link)).get_submission("No")
-    payload = encode_payload("poll remind", (("group", "1"), ("poll", decode_payload(form_data["press"])[1]["poll"])))
-    assert (
-        "This link has already been used"
-        in (await forwarded.post(action, {**form_data, "press": payload}, expect="refusal")).visible_text
-    )
+    poll = decode_payload(form_data["press"])[1]["poll"]
+    # Voters can add options too.
+    attempts = [(command.path, ()) for command in MANAGE_MENU_COMMANDS if command is not AddPollOption]
+    entered_vote = ("poll vote", (("choice", "no"), ("for", "Kaja")))
+    for path, values in (*attempts, ("decision determine", ()), entered_vote):
+        payload = encode_payload(path, (("group", "1"), ("poll", poll), *values))
+        refusal = await forwarded.post(action, {**form_data, "press": payload}, expect="refusal")
+        assert "This link has already been used" in refusal.visible_text, path
 
 
 # Merging accounts
