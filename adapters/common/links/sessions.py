@@ -262,12 +262,15 @@ class SessionCookies:
     async def revoke_session(self, session: SessionClaims) -> None:
         """Revoke one session, and the links that were opened in it.
 
-        Those links remain in the browser's history, where its next user could find them.
+        Those links remain in the browser's history, where its next user could find them. They may have been sent to
+        another of the person's accounts, as after signing in with a code.
         """
-        key = f"{_REVOKED_KEY_PREFIX} {session.user_key}"
-        revoked = (await self._vault.get(_REVOKED_NAMESPACE, key) or "").split()
-        revoked += [session.token_id, *session.opened_link_hashes]
-        await self._vault.put(_REVOKED_NAMESPACE, key, " ".join(revoked[-_MAX_REVOKED:]))
+        linked = await self._store.read(lambda tx: tx.list_accounts_of_same_person(session.account))
+        for user_key in {session.user_key, *(account.user for account in linked if account.is_email_account)}:
+            key = f"{_REVOKED_KEY_PREFIX} {user_key}"
+            revoked = (await self._vault.get(_REVOKED_NAMESPACE, key) or "").split()
+            revoked += [session.token_id, *session.opened_link_hashes]
+            await self._vault.put(_REVOKED_NAMESPACE, key, " ".join(revoked[-_MAX_REVOKED:]))
 
     async def verify_submission(self, http_request: Request, session: SessionClaims | None) -> FormSubmission:
         """Authenticate a form submission by its form token and session.

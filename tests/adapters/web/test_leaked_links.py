@@ -28,6 +28,16 @@ async def cast_secret_vote(site: Site) -> tuple[WebClient, str]:
     return amina, link
 
 
+async def sign_in_with_code(site: Site, member: WebClient) -> WebClient:
+    """Sign a member in on another browser, whose session belongs to a second account of theirs."""
+    created = await member.click("Link another account", await member.get("/account"))
+    code = re.findall(r"[0-9A-Z]{4}-[0-9A-Z-]{9}", created.visible_text)[0]
+    client = site.make_client()
+    await client.click("Open my inbox", await client.get("/in"), code=code)
+    await collect_emails(site)
+    return client
+
+
 async def list_gains(client: WebClient) -> list[str]:
     """Try everything that needs a verified session, and list what works."""
     pages = [await client.get(path) for path in ("/harmattan/P-1", "/harmattan/P-1.json", "/ask/poll.vote?poll=P-1")]
@@ -56,7 +66,7 @@ async def test_changing_the_address_first_gives_no_secret_while_it_can_be_revers
     verified = await sign_in(site, await request_link(site, THIEF))
     assert await list_gains(verified) == []
     page = await verified.get("/harmattan/P-1")
-    assert ("hidden until" in page.visible_text, "Sign in again" in page.visible_text) == (True, False)
+    assert ("hidden until" in page.visible_text, "Request a sign-in link" in page.visible_text) == (True, False)
     await submit_command(verified, "account link", expect="refusal")
 
 
@@ -65,7 +75,7 @@ async def test_the_page_leads_the_member_to_their_secret_vote(site: Site) -> Non
     phone = await sign_in(site, link)
     refusal = await phone.click("New API token", await phone.get("/account"), expect="refusal")
     assert (await phone.click("Request a sign-in link", refusal)).url == f"{site.url}/in"
-    form = await phone.click("Sign in again to see your vote", await phone.get("/harmattan/P-1"))
+    form = await phone.click("Request a sign-in link to see your vote", await phone.get("/harmattan/P-1"))
     await phone.click("Email me a link", form, mail=AMINA_EMAIL)
     (email,) = site.mail_server.take_emails()
     page = await phone.click("Continue", await phone.get(get_email_link(email)))
@@ -76,12 +86,8 @@ async def test_the_page_leads_the_member_to_their_secret_vote(site: Site) -> Non
 async def test_a_signed_in_reader_uses_up_the_link_and_keeps_the_answer(site: Site, signs_in_with_code: bool) -> None:
     await create_web_group(site)
     amina = await add_web_member(site)
-    if signs_in_with_code:  # That session belongs to a second account of hers.
-        created = await amina.click("Link another account", await amina.get("/account"))
-        amina = site.make_client()
-        code = re.findall(r"[0-9A-Z]{4}-[0-9A-Z-]{9}", created.visible_text)[0]
-        await amina.click("Open my inbox", await amina.get("/in"), code=code)
-        await collect_emails(site)
+    if signs_in_with_code:
+        amina = await sign_in_with_code(site, amina)
     link = await open_emailed_poll(site)
     thief = site.make_client()
     opened_before = await thief.get(link)
@@ -92,6 +98,32 @@ async def test_a_signed_in_reader_uses_up_the_link_and_keeps_the_answer(site: Si
         await submit_command(thief, "inbox", stolen, expect="refusal")
     assert (await thief.get("/inbox")).status == 403
     assert "Your vote: Yes" in (await amina.click("Confirm: Yes", page)).visible_text
+
+
+async def test_a_used_link_can_replace_its_own_vote_but_never_unnoticed(site: Site) -> None:
+    """Its owner needs this on a device without a session."""
+    amina, link = await cast_secret_vote(site)
+    await amina.get(link)
+    await collect_emails(site)
+    thief = site.make_client()
+    for answer in ("Yes", "No"):
+        page = await thief.click(answer, await thief.get(link))
+        assert not re.search("Your vote: |You voted| checked", page.text)
+        assert f"Your vote: {answer}" in (await amina.get("/harmattan/P-1")).visible_text
+        assert list(await collect_emails(site)) == [AMINA_EMAIL]
+    assert (await thief.get("/inbox")).status == 403
+
+
+@pytest.mark.parametrize("signs_in_with_code", [False, True])
+async def test_signing_out_ends_the_links_in_the_browsers_history(site: Site, signs_in_with_code: bool) -> None:
+    await create_web_group(site)
+    amina = await add_web_member(site)
+    if signs_in_with_code:
+        amina = await sign_in_with_code(site, amina)
+    link = await open_emailed_poll(site)
+    await amina.get(link)
+    await amina.click("Sign out on this device", await amina.get("/account"))
+    assert (await amina.get(link)).status == 403
 
 
 async def test_the_address_of_an_emailed_form_works_only_for_its_owner(site: Site) -> None:
@@ -112,16 +144,17 @@ async def test_the_address_of_an_emailed_form_works_only_for_its_owner(site: Sit
 async def test_no_link_of_an_email_stays_in_a_signed_in_readers_address_bar(site: Site) -> None:
     ana = await create_web_group(site)
     amina = await add_web_member(site)
+    await ana.send("/group settings public:no")  # The titles in a digest then have personal links too.
     await ana.send('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
     await ana.send('/action add "Book the room" who:"Amina Diallo" due:"in 3 days"')
-    await site.world.advance(days=5)
+    await site.world.advance(days=12)
     source = "".join(part.get_content() for email in site.mail_server.take_emails() for part in email.iter_parts())
     links = set(re.findall(r'href="([^"]+/in/[^"]+)"', source))
     assert len(links) > 5
     for link in map(html.unescape, links):
         page = await amina.get(link)
         assert (page.status, "/in/" in page.url) == (200, False), link
-        assert "You are Amina" not in (await site.make_client().get(page.url)).visible_text
+        assert (await site.make_client().get(page.url)).status in (403, 404), link
 
 
 async def test_somebody_elses_session_does_not_use_up_a_link(site: Site) -> None:
