@@ -154,7 +154,7 @@ def list_accounts(session: Session, person_id: PersonId) -> list[AccountRef]:
 def list_accounts_of_same_person(session: Session, account: AccountRef) -> list[AccountRef]:
     """List an account and those that are linked to it. The list is empty if the account is unknown."""
     person_id = session.exec(select(Account.person_id).where(Account.ref == account)).first()
-    return [] if person_id is None else list_accounts(session, person_id)
+    return [] if person_id is None else list_accounts(session, PersonId(person_id))
 
 
 def list_participant_accounts(session: Session, group_id: int, number: ParticipantNumber) -> list[AccountRef]:
