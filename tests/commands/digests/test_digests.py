@@ -340,7 +340,7 @@ async def test_last_two_answers_are_quoted_once_and_never_in_the_channel(world: 
     for actor in others:
         await actor.send(f'/answer P-1 "News from {actor.name}"')
     weeks = await world.advance(days=14)
-    assert "3 answers\ndan: News from dan\ncleo: News from cleo\n" in list_digests(weeks)[0]
+    assert "3 of 4 answered.\ndan: News from dan\ncleo: News from cleo\n" in list_digests(weeks)[0]
     assert list_digests(weeks)[0].count("What is new?") == 1, "Ana has yet to answer"
     assert "".join(list_digests(weeks)).count("News from") == 2
     assert not any("News from" in post for post in weeks.posts if "Digest for" in post)

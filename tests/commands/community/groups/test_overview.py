@@ -55,7 +55,7 @@ async def test_home_expands_three_groups_within_slacks_limit(world: World) -> No
             await ana.send(f"/vote P-{number} yes", channel)
     home = await open_home(ana)
     lines = render_notation(home)
-    assert sum("You voted" in line for line in lines) == 3 * 5
+    assert sum("You responded" in line for line in lines) == 3 * 5
     assert lines[-3].startswith("**Group D** – The group has 7 polls")
     view = render_home_view(home)
     assert len(view["blocks"]) < MAX_HOME_TAB_BLOCKS

@@ -170,10 +170,10 @@ async def test_minutes_list_only_undisputed_records_as_decisions(world: World) -
         await actor.send("/vote P-2 agree")
     await dan.send('/object P-2 "We need it"')
     await world.advance(days=10)
-    decisions, _, agenda_items = (await read_reply(ben, "/meeting show M-1 text")).partition("Any other business")
+    decisions, _, notes = (await read_reply(ben, "/meeting show M-1 text")).partition("Notes")
     assert "Plant trees" in decisions
     assert "Sell the hall" not in decisions
-    assert "Disputed. No decision." in agenda_items
+    assert "Disputed. No decision." in notes
 
 
 async def test_non_binding_polls_and_elections_have_their_own_wording(world: World) -> None:
