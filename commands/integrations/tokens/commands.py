@@ -19,7 +19,7 @@ from storage.integrations.tokens import ApiToken, TokenScope
 
 TOKEN_ENTITY: Final = "token"  # noqa: S105
 DEFAULT_LIFETIME_DAYS: Final = 90
-SCOPE_LABELS: Final = {TokenScope.READ: Text("Read only"), TokenScope.WRITE: Text("Read and write")}
+SCOPE_LABELS: Final = {TokenScope.READ: Text("Read only"), TokenScope.WRITE: Text("Read/write")}
 
 
 class ListTokens(Command):
