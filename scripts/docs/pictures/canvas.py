@@ -11,7 +11,7 @@ from itertools import groupby
 
 from adapters.web.views.layout import ICON_SVG
 from bot.frozen import frozen
-from scripts.docs.pictures.terminal import PICTURES_DIR
+from scripts.docs.pictures import PICTURES_DIR
 
 FONT = "'Lato', 'Noto Sans', 'Helvetica Neue', 'DejaVu Sans', system-ui, sans-serif"
 MONOSPACE_FONT = "ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace"
@@ -204,7 +204,7 @@ def _render_css(palette: Palette) -> str:
 
 
 def write_pictures(pictures: Mapping[str, str]) -> None:
-    """Write SVG pictures, keyed by file name, to this module's directory."""
+    """Write SVG pictures, keyed by file name, to `docs/pictures`."""
     for name, svg in pictures.items():
         (PICTURES_DIR / name).write_text(svg, encoding="utf-8")
         print(f"drawn: {name}")

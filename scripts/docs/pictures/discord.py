@@ -1,8 +1,4 @@
-"""Generator of a screenshot of a poll card, which SimCord renders from the components that are sent to Discord.
-
-Install its renderer with `.venv/bin/uv pip install "simcord[preview]"`.
-Then run `.venv/bin/python -m scripts.docs.pictures.discord`.
-"""
+"""Generator of a screenshot of a poll card, which SimCord renders from the components that are sent to Discord."""
 
 from __future__ import annotations
 
@@ -19,7 +15,8 @@ from playwright.async_api import Page, async_playwright
 
 from adapters.discord.rendering import render_card
 from bot.contracts.interactions import MessageContent
-from scripts.docs.pictures.terminal import PICTURES_DIR, START_TIME, create_sample_poll, open_simulation
+from scripts.docs.pictures import PICTURES_DIR
+from scripts.docs.pictures.samples import START_TIME, create_sample_poll, open_simulation
 from tests.support.web.browser import Browser, run_chromium
 
 WIDTH = 640

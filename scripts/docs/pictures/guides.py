@@ -1,7 +1,6 @@
 """Generator of the guides' screenshots, which it takes while it follows their steps in the demo.
 
 A picture whose name ends in "-form" shows its task before the last step. Any other shows the result.
-Run it with `.venv/bin/python -m scripts.docs.pictures.guides`. Install the font Inter first.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Generator of the icon that operators upload to Slack and Discord, which accept no SVG.
-
-Run it with `.venv/bin/python -m scripts.docs.pictures.icon`.
-"""
+"""Generator of the icon that operators upload to Slack and Discord, which accept no SVG."""
 
 from __future__ import annotations
 

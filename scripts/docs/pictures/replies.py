@@ -1,7 +1,6 @@
 """Generator of the guides' pictures of Slack messages, which it draws while it runs their examples.
 
 After a task, a picture named "reply-…" shows the reply to its command in the demo, and "card-…" the card that it posts.
-Run it with `.venv/bin/python -m scripts.docs.pictures.replies`.
 """
 
 from __future__ import annotations
@@ -27,8 +26,8 @@ from bot.ports.clock import Clock
 from bot.ports.gateways import Gateway
 from bot.system import VirtualClock
 from scripts.docs.pictures.canvas import write_pictures
+from scripts.docs.pictures.samples import open_simulation
 from scripts.docs.pictures.slack import render_svg
-from scripts.docs.pictures.terminal import open_simulation
 from tests.support.docs.documents import CORE_GUIDES, ROOT, list_blocks, play_block
 from tests.support.docs.guide_tasks import list_tasks
 from tests.support.web.site import SECRET

@@ -1,7 +1,4 @@
-"""Generator of SVG pictures of messages and a modal, drawn from the blocks that are sent to Slack.
-
-Run it with `.venv/bin/python -m scripts.docs.pictures.slack`.
-"""
+"""Generator of SVG pictures of messages and a modal, drawn from the blocks that are sent to Slack."""
 
 from __future__ import annotations
 
@@ -19,7 +16,7 @@ from adapters.slack.modals import ModalOrigin, render_form_modal
 from adapters.slack.pagination import render_post_pages
 from bot.contracts.interactions import Form
 from scripts.docs.pictures.canvas import SLACK_THEME, ChatCanvas, TextSpan, TextStyle, write_pictures
-from scripts.docs.pictures.terminal import START_TIME, create_sample_poll, open_simulation
+from scripts.docs.pictures.samples import START_TIME, create_sample_poll, open_simulation
 from tests.support.chat.chat_preview import format_slack_dates
 
 _STYLED_TEXT = re.compile(r"([*`~])(.+?)\1")

@@ -1,7 +1,4 @@
-"""Generator of screenshots of the web pages, in light and dark mode.
-
-Run it with `.venv/bin/python -m scripts.docs.pictures.web`. Install the font Inter first, which the pages prefer.
-"""
+"""Generator of screenshots of the web pages, in light and dark mode."""
 
 from __future__ import annotations
 
@@ -15,7 +12,7 @@ from playwright.async_api import Page, async_playwright
 
 from adapters.web.demo.history import GROUP_PATH
 from bot.app.demo import DemoSite, seed_demo
-from scripts.docs.pictures.terminal import PICTURES_DIR
+from scripts.docs.pictures import PICTURES_DIR
 from tests.support.docs.guide_tasks import open_overview_as_amina
 from tests.support.processes.program import get_free_port
 from tests.support.scenarios.web_members import create_web_group, join_by_email
@@ -45,20 +42,20 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
                 # Only the demo's home page signs a visitor in, so these are the public's pages.
                 await take_screenshots(browser, name, demo.url + path, max_height=height, script=REMOVE_DEMO_CONTROLS)
         async with open_site(f"sqlite:///{folder}/site.db") as site:
-            link = get_email_link(await send_poll_email(site, 'name:"Rural Access WG"', "Publish the pilot report?"))
+            link = get_email_link(await _send_poll_email(site))
             await take_screenshots(browser, "vote-by-mail", link, width=390, max_height=820)
 
 
-async def send_poll_email(site: Site, settings: str, question: str) -> EmailMessage:
-    """Have Priya open a poll in a group with the given `/group settings`, and return the email that Amina receives."""
+async def _send_poll_email(site: Site) -> EmailMessage:
+    """Have Priya open a poll, and return the email that Amina receives."""
     coordinator = await create_web_group(site)
     await join_by_email(site, site.make_client())
     priya = site.world.get_actor("Priya")
     await priya.send('/member join "civil society"')
-    await coordinator.send(f"/group settings {settings}")
+    await coordinator.send('/group settings name:"Rural Access WG"')
     await site.world.advance(days=7)
     site.mail_server.take_emails()  # Discard the notices of that week.
-    await priya.send(f'/poll open "{question}" closes:"in 5 days"')
+    await priya.send('/poll open "Publish the pilot report?" closes:"in 5 days"')
     await site.world.advance(days=1)
     (email,) = site.mail_server.take_emails()
     return email
@@ -69,14 +66,12 @@ async def take_screenshots(
     name: str,
     url: str,
     width: int = 1200,
-    language: str = "en",
     *,
     max_height: int = 900,
     script: str = "",
 ) -> None:
     """Save screenshots of the top of a page as `NAME.webp` and `NAME-dark.webp`, after running `script`."""
     async with browser.open_page(width=width) as page:
-        await page.set_extra_http_headers({"accept-language": language})
         await page.goto(url, wait_until="networkidle")
         if script:
             await page.evaluate(script)
@@ -85,10 +80,7 @@ async def take_screenshots(
 
 
 async def fit_viewport(page: Page, width: int, max_height: int) -> None:
-    """Make the viewport as high as the page's content, up to `max_height` pixels.
-
-    Capturing beyond the viewport is no alternative, because Chromium then shifts right-to-left pages.
-    """
+    """Make the viewport as high as the page's content, up to `max_height` pixels."""
     await page.set_viewport_size({"width": width, "height": 1})  # A page is at least as high as its viewport.
     height = await page.evaluate("document.documentElement.scrollHeight")
     await page.set_viewport_size({"width": width, "height": min(height, max_height)})
