@@ -12,6 +12,7 @@ from commands.polls.domain.details import CallToVote, is_in_last_call
 from commands.polls.selectors.counts import list_awaited_groups
 from commands.polls.selectors.prospects import find_prospect_for_notice
 from commands.polls.selectors.reach import list_last_call_groups
+from commands.polls.selectors.records import list_awaited_confirmers
 from commands.polls.selectors.versions import find_change_since_vote
 from storage.audit import get_participant_name
 from storage.members import people
@@ -31,7 +32,7 @@ def is_vote_ignored(ctx: Context, poll: Poll) -> bool:
 
 
 def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> list[tuple[Poll, Voter]]:
-    """List the polls in which the caller has yet to vote or object, or has a vote to check."""
+    """List the polls in which the caller has yet to vote or object, or has a vote to check or a record to confirm."""
     objected_ids = participation.list_objected_poll_ids(ctx.tx, ctx.person_id) if on_roll else ()
 
     def is_awaiting(poll: Poll, voter: Voter) -> bool:
@@ -39,6 +40,8 @@ def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> 
             return poll.group_id in ctx.mention_group_ids
         if not voter.has_voted or voter.entered_by_number or voter.changed_seq or is_vote_ignored(ctx, poll):
             return True
+        if voter.participant_number in list_awaited_confirmers(ctx.tx, poll, assumes_agreement=True):
+            return True  # They responded before their turn as facilitator began.
         # Nothing records who voted secretly before a correction.
         return poll.rules.is_secret and poll.corrected_at is not None and ctx.now - poll.corrected_at <= NEWS_PERIOD
 
