@@ -30,6 +30,7 @@ from storage.groups import groups
 from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import meetings
 from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
+from storage.polls import polls
 
 
 def schedule_meeting_from_poll_result(ctx: Context, event: PollEnded) -> None:
@@ -68,6 +69,14 @@ def schedule_meeting_from_poll_result(ctx: Context, event: PollEnded) -> None:
     ctx.emit_event(MeetingDatesChanged(meeting.group_id))
     for participant in result.available_participant_numbers:
         meetings.set_attendance(ctx.tx, meeting, participant, RsvpResponse.ATTENDING, None)
+
+
+def refresh_card_after_record(ctx: Context, event: PollEnded) -> None:
+    """Update the card of the meeting whose record has ended, because it counts provisional and final decisions."""
+    poll = polls.find_by_key(ctx.tx, event.group_id, event.poll_key)
+    number = poll.meeting_number if poll else None
+    if number and (meeting := meetings.find_by_number(ctx.tx, event.group_id, number)):
+        meetings.refresh_card(ctx.tx, meeting)
 
 
 def cancel_meeting_of_reopened_poll(ctx: Context, event: TimeChoiceUndone) -> None:
