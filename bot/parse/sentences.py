@@ -104,7 +104,7 @@ def _match_elements(
             span = tokens[-length:]
             rest = tokens[:-length]
         if isinstance(element, Param):
-            if match_value(element, span):
+            if match_value(element, span, is_set_off=at_start):
                 yield from ({element: span, **spans} for spans in _match_elements(others, rest))
         elif fold_case_and_accents(join_tokens_as_typed(span)).replace("’", "'") in list_sentence_keyword_spellings(
             element
