@@ -220,6 +220,8 @@ def _wrap_spans(spans: Iterable[TextSpan], width: int) -> Iterator[str]:
     """Wrap styled spans into lines of SVG markup, each of at most `width` characters."""
     characters = [(style, character) for style, text in spans for character in text]
     plain = "".join(character for _, character in characters)
+    bold_count = sum(style is TextStyle.BOLD for style, _ in characters)
+    width -= min(bold_count, width) // 6  # Bold letters are wider.
     end = 0
     for piece in textwrap.wrap(plain, width) or [""]:
         start = plain.index(piece, end)
