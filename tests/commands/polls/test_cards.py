@@ -45,7 +45,7 @@ async def test_only_a_first_typed_vote_warns_that_names_will_be_shown(world: Wor
     ana, *_ = await create_group(world)
     for line in (
         '/poll open "Tea?"',
-        "/poll open question:Text? items:'One | Two'",
+        '/poll open "Coffee?"',
         '/poll open "Secret?" votes:secret',
     ):
         assert "see your vote" in (await ana.send(line)).get_post()
