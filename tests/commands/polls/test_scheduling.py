@@ -118,7 +118,8 @@ async def test_undo_reopens_the_poll_and_cancels_its_meeting(world: World) -> No
     await ana.send("/poll choose P-1 2")
     assert "Budget call" in (await ana.click("Undo")).get_post()
     assert len(await list_audit_facts(world, "meeting.cancelled")) == 1
-    await ben.send("/vote P-1 1")
+    for voter in (ana, ben):
+        await voter.send("/vote P-1 1")
     await world.advance(days=8)
     assert [facts["minutes"] for facts in await list_audit_facts(world, "meeting.scheduled")] == [45, 90]
     await assert_verified(world)
