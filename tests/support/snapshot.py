@@ -54,6 +54,7 @@ class WorldSnapshot:
         self._private_replies = {name: tuple(views) for name, views in simulation._private_replies.items()}
         self._spellings, self._last_response = dict(simulation._display_names), simulation.last_response
         self._user_languages = dict(world.app.engine.parser.language_cache._languages)
+        self._edit_allowances = dict(world.app.dispatcher._edits_spent_until)
 
     def restore(self, world: World) -> None:
         """Restore the snapshot into the same world, or into another one with the same features."""
@@ -62,6 +63,7 @@ class WorldSnapshot:
         VirtualClock.__init__(simulation.clock, self._now)  # The clock has no method for moving backwards.
         input_words.set_input_languages(*self._languages)
         world.app.engine.parser.language_cache._languages = dict(self._user_languages)
+        world.app.dispatcher._edits_spent_until = dict(self._edit_allowances)
         simulation.recorder.messages, simulation.recorder._sequence = dict(self._messages), self._order
         simulation._private_replies = {name: list(views) for name, views in self._private_replies.items()}
         simulation._display_names, simulation.last_response = dict(self._spellings), self._last_response
