@@ -1,10 +1,11 @@
-"""Tests that a card's **Details** button never stands among the choices."""
+"""Tests of where each platform puts a card's **Details** button."""
 
 from __future__ import annotations
 
 from functools import partial
 
 import pytest
+from discord import ComponentType
 
 from adapters.discord.rendering import render_card
 from adapters.slack.pagination import render_post_pages
@@ -34,10 +35,11 @@ def card(request: pytest.FixtureRequest) -> MessageContent:
     )
 
 
-def test_discord_shows_details_beside_the_footnote(card: MessageContent) -> None:
+def test_discord_shows_details_last_in_a_row_of_buttons(card: MessageContent) -> None:
     (container,) = serialize_components(render_card(card, 1).make_view())
-    *others, footer = container["components"]
-    assert (footer["components"][0]["content"], footer["accessory"]["label"]) == ("-# Open P-1", "Details")
+    *others, row, footer = container["components"]
+    assert (row["type"], row["components"][-1]["label"]) == (ComponentType.action_row.value, "Details")
+    assert footer["content"] == "-# Open P-1"
     assert "Details" not in str(others)
 
 

@@ -188,8 +188,11 @@ SETUP_COMMANDS = (
 )
 UNAVAILABLE_FORMS = {"group create", "group remap"}
 """The channel already has a group, and that has no deleted role. Other tests submit these forms."""
-PREVIEWED_DEFAULTS = {"poll open": {"votes": "after"}}
-"""Discord's preview fills these empty fields with the group's default, and then posts what it has shown."""
+PREVIEWED_DEFAULTS = {"poll open": {"method": "consent", "votes": "after"}}
+"""Discord's preview fills these empty fields with the group's default, and then posts what it has shown.
+
+By then, the form of `charter propose` has adopted the first preset, which decides by consent.
+"""
 PREFILLED_FIELDS = {("group settings", "stakeholders")}
 """These have a value in this group, so emptying them removes it."""
 DESTRUCTIVE_COMMANDS = ("member remove", "member leave", "group close", "privacy erase")

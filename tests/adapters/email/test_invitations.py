@@ -70,8 +70,7 @@ async def test_imported_member_is_invited_and_can_vote(site: Site, snapshot: Sna
     listed = (await ana.send("/member list")).text
     assert "Kaja Petersen (invited)" not in listed
     assert "Hla (invited)" in listed
-    await ana.click("Yes", on="P-1")
-    assert read_turnout((await site.world.advance(minutes=1)).get_post()) == (2, 3)
+    assert read_turnout((await ana.click("Yes", on="P-1")).get_post()) == (2, 3)
     later = (await send_invitations(site, ana, "kofi@gov.example"))[1]["kofi@gov.example"]
     assert later["From"] == "Harmattan <bot@example.org>"
     assert later["Subject"] == "ana invites you to join Harmattan: please vote by Tue 8 Dec"

@@ -45,4 +45,6 @@ async def test_objection_is_named_and_ends_the_promise_to_pass(site: Site) -> No
     await submit_command(amina, "poll open", question="Tea?", method="consensus")
     await ana.send('/object P-1 "It is too late."')
     assert (await collect_emails(site, minutes=5))[AMINA_EMAIL]["Subject"] == "Respond to an objection: Tea?"
-    assert "An objection is open." in (await amina.get("/inbox")).visible_text
+    inbox = (await amina.get("/inbox")).visible_text
+    assert "It is too late." in inbox
+    assert "unless somebody objects" not in inbox

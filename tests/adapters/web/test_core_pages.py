@@ -23,7 +23,8 @@ async def test_every_link_within_the_group_works(site: Site) -> None:
     paths = ["/harmattan"]
     for path in paths:
         page = await amina.get(path)
-        assert page.status == 200, path
+        # **New** offers a meeting while the module is off, and its page says how to switch that on.
+        assert page.status == (409 if path == "/harmattan/ask/meeting.schedule" else 200), path
         # Reports link to every earlier period.
         paths += sorted({*re.findall(r'href="(/harmattan[/.][A-Za-z][^"?#]*)"', page.text)} - {*paths})
     assert {"/harmattan/P-2", "/harmattan/A-1", "/harmattan/settings/modules", "/harmattan.csv"} <= {*paths}

@@ -148,7 +148,7 @@ async def test_deferred_form_is_offered_as_button(database_url: str) -> None:
         assert asked.response is not None
         form = await ana.click(asked.response, label="Open form")
         assert form.modal is not None
-        values = {"question": "Shall we meet?", "method": ["usual"], "closes": "in 1 week", "votes": ["usual"]}
+        values = {"question": "Shall we meet?", "closes": "in 1 week", "votes": ["usual"]}
         assert "This is a preview." in get_ephemeral_text(await ana.submit_modal(form, values))
 
 

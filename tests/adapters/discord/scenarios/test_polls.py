@@ -9,6 +9,7 @@ import discord
 import pytest
 import simcord
 
+from bot.framework.form_limits import MAX_MENU_OPTIONS
 from tests.adapters.discord.simulation import Member, Simulation
 from tests.adapters.discord.users import get_buttons, get_select, get_text
 from tests.support.chat.cards import read_turnout
@@ -63,11 +64,14 @@ async def test_multiple_options_can_be_checked_in_modal(simulation: Simulation, 
 
 
 async def test_option_in_overflow_select_can_be_chosen(simulation: Simulation, ana: Member) -> None:
-    shown = await ana.run_line("charter show preset:majority")
-    menu = get_select(shown.data, "WIPO General Assembly")
-    assert menu["placeholder"] == "Browse other rules (2/2)"
-    picked = await ana.select_options("WIPO General Assembly", on=shown.data)
-    assert "WIPO General Assembly" in picked.text
+    await ana.run_line('consensus "Adopt the menu?"')
+    for number in range(MAX_MENU_OPTIONS + 1):
+        objector = simulation.add_user(f"p{number}")
+        await objector.run_command("join", stakeholder="government")
+        await objector.run_line(f'object P-1 "Reason {number}"')
+    shown = await ana.run_line("poll show P-1")
+    assert get_select(shown.data, "P0: Reason 0")["placeholder"] == "All objections (2/2)"
+    assert "Reason 0" in (await ana.select_options("P0: Reason 0", on=shown.data)).text
 
 
 async def test_poll_question_is_posted_with_resolved_names(simulation: Simulation) -> None:
