@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "0014"
+revision = "0015"
 down_revision = None
 branch_labels = None
 depends_on = None
@@ -1985,7 +1985,6 @@ def upgrade() -> None:
                 "declined",
                 "declined_as_backup",
                 "swapped",
-                "taken_over",
                 "displaced",
                 "reclaimed",
                 "overridden",
@@ -1997,6 +1996,7 @@ def upgrade() -> None:
             nullable=False,
         ),
         sa.Column("changed_at", sa.DateTime(timezone=True), nullable=False),
+        sa.Column("is_unreachable", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(
             ["group_id", "participant_number"],
             ["participant.group_id", "participant.number"],
