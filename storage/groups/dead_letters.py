@@ -24,8 +24,11 @@ from storage.groups.tables import IS_COORDINATOR_CONDITION, GroupChannel, select
 
 CHANNEL_LOST_FAILURES = (DeliveryFailure.NO_CHANNEL, DeliveryFailure.ARCHIVED, DeliveryFailure.POSTS_ONLY)
 """The failures after which a group needs another channel."""
-IS_FAILED_CONDITION = IS_UNSENT_CONDITION & col(OutboxEntry.failure).is_not(None)
-"""Dead letters, and refused messages being retried. `IS_UNSENT_CONDITION` lets an index skip all sent cards."""
+IS_FAILED_CONDITION = IS_UNSENT_CONDITION & (func.coalesce(OutboxEntry.failure, "") != "")
+"""Dead letters, and refused messages being retried. `IS_UNSENT_CONDITION` lets an index skip all sent cards.
+
+For `failure IS NOT NULL`, PostgreSQL would read the failures of all groups through `ix_outbox_failure`.
+"""
 FAILED_MESSAGE_INBOX_QUERY = select_rows_in_person_groups(GroupChannel, IS_COORDINATOR_CONDITION).join(
     OutboxEntry, (col(OutboxEntry.address) == GroupChannel.address) & IS_FAILED_CONDITION
 )
