@@ -110,13 +110,22 @@ async def test_action_items_assigned_to_others_are_limited_per_day(world: World)
 async def test_comments_per_day_are_limited(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     hal = await admit_newcomer(world)
-    zoe = world.get_actor("zoe")
     await send_batch(world, ((ana, f'/poll "Tea {number}?"') for number in range(4)))
-    for actor, limit in ((ben, 30), (hal, 10), (zoe, 3)):
+    for actor, limit in ((ben, 30), (hal, 10)):
         await send_batch(world, ((actor, f'/comment P-{number % 3 + 1} "Too hot"') for number in range(limit)))
         rejected = await actor.send('/comment P-4 "Too hot"', expect="refusal")
         assert rejected.text == f"You have reached the daily limit of {limit} comments. Try again tomorrow."
     await ben.send('/comment edit O-1 "Too cold"', expect="refusal")
+
+
+async def test_public_comments_of_a_guest_are_limited_per_day(world: World) -> None:
+    ana, *_ = await create_group(world)
+    zoe = world.get_actor("zoe")
+    await ana.send("/group settings public:yes")
+    await world.advance(days=2)
+    await send_batch(world, ((ana, f'/call "Draft {number}" asks:comments') for number in range(4)))
+    await send_batch(world, ((zoe, f'/comment P-{number} "Too hot"') for number in (1, 2, 3)))
+    assert "daily limit of 3 comments" in (await zoe.send('/comment P-4 "Too hot"', expect="refusal")).text
     await zoe.send('/comment P-1 "Too cold"')  # A guest rewords their only comment.
 
 

@@ -85,7 +85,7 @@ async def test_arabic_punctuation_parameters_and_weekends_are_understood(world: 
     await ben.send("/join civil society")
     for line, expected in (
         ('/poll "أين نجتمع؟" "فندق النيل، القاهرة"، "الرباط"', "فندق النيل، القاهرة\u2069  [2] \u2068الرباط"),
-        ('/meet "الخميس 14:00، الأحد 10:00"', "Thu 3 Dec, 14:00\nSun 6 Dec, 10:00"),
+        ('/meet "الخميس 14:00، الأحد 10:00"', "1. Thu 3 Dec, 14:00\n2. Sun 6 Dec, 10:00"),
         ("/meet الخميس 16:00 المدة:ساعة", "Thu 3 Dec, 16:00"),
         ("/away منذ:الأحد حتى:الخميس", "You are away from Sun 6 Dec until Thu 10 Dec."),
         ('/action "حجز القاعة" من:@ben الموعد:الجمعة', "ben and due Fri 4 Dec"),

@@ -12,10 +12,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from aiohttp import ClientSession, CookieJar
 
 from bot.app.logs import LogFormatter, make_log_rate_limit_filter
 from tests.support.harness import World
-from tests.support.processes.program import run_convenor
+from tests.support.processes.program import get_free_port, start_piped_program
 from tests.support.scenarios.groups import create_group
 
 
@@ -67,18 +68,30 @@ def test_traceback_shows_no_variables_and_unknown_fields_are_left_out(as_json: b
     assert token not in line
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("level", "has_lines"), [("DEBUG", True), ("warning", False)])
-def test_level_and_format_come_from_the_environment(tmp_path: Path, level: str, has_lines: bool) -> None:
-    result = run_convenor(
-        "console",
+async def test_level_and_format_come_from_the_environment(tmp_path: Path, level: str, has_lines: bool) -> None:
+    port = get_free_port()
+    with start_piped_program(
+        "run",
         folder=tmp_path,
-        input_text='/group create "Oolong"\n',
+        CONVENOR_WEB_PORT=str(port),
+        CONVENOR_WEB_URL=f"http://127.0.0.1:{port}",
+        CONVENOR_SECRET_KEY="x7Kq" * 12,
+        CONVENOR_SMTP_URL="smtp://127.0.0.1:1",
+        CONVENOR_MAIL_FROM="bot@example.org",
         CONVENOR_LOG_LEVEL=level,
         CONVENOR_LOG_FORMAT="json",
-    )
-    assert [line["command"] for line in list_lines(result.stderr, "command")] == ["group create"] * has_lines
-    assert "Oolong" not in result.stderr
-    assert "apscheduler" not in result.stderr
+    ) as running:
+        greeting = await asyncio.to_thread(next, (line for line in running.stdout if "first group" in line), "")
+        link = greeting.split()[-1]
+        async with ClientSession(cookie_jar=CookieJar(unsafe=True)) as session, session.get(link) as form:
+            assert form.ok
+        running.process.terminate()
+        log = await asyncio.to_thread(running.stderr.read)
+    assert [line["command"] for line in list_lines(log, "command")] == ["group create"] * has_lines
+    assert link.rpartition("/")[2] not in log
+    assert "apscheduler" not in log
 
 
 def test_repeated_line_is_logged_five_times_a_minute_and_then_counted() -> None:

@@ -91,8 +91,7 @@ async def test_pending_member_can_use_only_public_commands(world: World) -> None
     permitted, declared = await list_commands(world, eve.make_request("/help"), ANYONE_PERMISSIONS)
     assert permitted == declared
     await ana.send('/poll "Tea?"')
-    await eve.send('/object P-1 "Too hot" kind:concern')  # As everybody who reads it.
-    for line in ("/member list", "/vote P-1 yes", '/object P-1 "Too hot"'):
+    for line in ("/member list", "/vote P-1 yes", '/comment P-1 "Too hot"', '/object P-1 "Too hot"'):
         assert (await eve.send(line, expect="refusal")).text.startswith(
             "Your membership has not yet been approved by a coordinator."
         ), line

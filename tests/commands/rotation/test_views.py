@@ -107,7 +107,7 @@ async def test_new_facilitator_is_told_once_what_needs_them(world: World) -> Non
         f"You take over from {first}.",
         "**Adopt?**",
     ]
-    assert lines[4].endswith("1 objection is open.")
+    assert "An objection is open." in lines[3]
     assert "**Fund it?**" not in lines, "a poll without votes raises no alarm"
     assert lines[-1].startswith(f"-# Next facilitator: {third} (")
     await world.get_actor(third).send("/objection withdraw O-1")

@@ -41,13 +41,13 @@ ben: /poll P-1 remind
 ben: /poll "Où se réunir ?" Nairobi, Genève, Lima closes:vendredi
 eva: press "Genève" on P-2
 ben: /poll "Quels jours ?" lundi, mardi, jeudi method:approval closes:vendredi
-eva: press "Choisir des réponses" on P-3
+eva: press "Choisir des options" on P-3
 eva: /vote P-3 lundi, jeudi
 ben: /poll "Dans quel ordre ?" Prix, Accès, Écoles method:ranked closes:vendredi
-eva: press "Classer les réponses" on P-4
+eva: press "Classer les options" on P-4
 eva: /vote P-4 Accès, Prix
 ben: /poll "Quel sujet ?" Prix, Accès, Écoles method:score closes:vendredi
-eva: press "Donner des points" on P-5
+eva: press "Saisir les notes" on P-5
 eva: /vote P-5 5 0 3
 ben: /poll "Quand ?" "5 janvier 14:00", "6 janvier 23:00" method:availability closes:vendredi
 eva: press "Choisir des horaires" on P-6
@@ -61,7 +61,7 @@ ben: /poll "À main levée ?" A, B votes:secret closes:vendredi
 eva: /vote P-9 A
 ben: /poll "Quelle gradation ?" Pour, Réservé, Contre closes:vendredi
 eva: /vote P-10 3
-ben: /poll "Quel appui ?" Fort, Faible binding:oui closes:vendredi
+ben: /poll "Quel appui ?" Fort, Faible closes:vendredi
 eva: /vote P-11 2
 ben: /poll "Par collège ?" threshold:"2/3 each" closes:vendredi
 ben: /poll P-12 cancel "question posée trop tôt"
@@ -78,7 +78,7 @@ eva: /object P-8 "Les îles manquent"
 ben: /inbox
 ben: /objection respond O-1 "La partie 2 les nomme" changes
 eva: /inbox
-eva: press "Non, je la maintiens"
+eva: press "Maintenir"
 chloe: /object O-1 support confirmed:yes
 ana: /object O-1 overrule "Le budget le prévoit"
 dia: /object P-14 "Trop cher"
