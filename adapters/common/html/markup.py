@@ -31,6 +31,7 @@ from bot.rendering.formatter import (
 )
 
 _PLAIN = PlainMarkup()
+_MAX_BADGE_WORDS = 2
 _SHORT_ID = re.compile(r"[A-Z]-[1-9][0-9]*")
 _URL = re.compile(r"https?://[^\s<>\"']*[^\s<>\"'.,:;!?)\]}]", re.IGNORECASE)
 _LINK_TAG = re.compile(r"<a ")
@@ -157,6 +158,12 @@ class HtmlMarkup:
 
 class PageMarkup(HtmlMarkup):
     """Inline markup for a web page. Its footer names the time zone, so its dates do not."""
+
+    def render_badge(self, badge: LazyText, locale: UserLocale) -> str:
+        """Render a note as a badge, or as plain text if it has more than two words in English."""
+        if len(format_badge_label(badge, UserLocale("en")).split()) > _MAX_BADGE_WORDS:
+            return render_inline("remark", format_badge_label(badge, locale))
+        return super().render_badge(badge, locale)
 
     def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Render a date and time in their short form."""

@@ -8,6 +8,7 @@ from xml.etree import ElementTree as ET
 import pytest
 
 from adapters.common.html.markdown import render_markdown
+from adapters.common.html.markup import PageMarkup
 from adapters.common.templating import get_macro, use_locale
 from adapters.email.gateway import OutgoingEmail, render_email
 from adapters.web.views.layout import TEMPLATES
@@ -76,6 +77,13 @@ def test_badge_markers_do_not_reach_a_page() -> None:
     with use_locale(UserLocale()):
         html = template.render(text=Text("Zoe {badge}", badge=Badge(Text("guest"))), localized="<b> ⟦guest⟧")
     assert html == 'Zoe (guest) &lt;b&gt; <mark class="badge">guest</mark>'
+
+
+def test_long_badge_is_plain_text_on_a_page() -> None:
+    markup, locale = PageMarkup(), UserLocale("en")
+    long_note = markup.render_badge(Text("added by {name}", name="<Zoe>"), locale)
+    assert long_note == '<small class="remark">(added by &lt;Zoe&gt;)</small>'
+    assert markup.render_badge(Text("guest"), locale) == '<mark class="badge">guest</mark>'
 
 
 def test_badges_and_quotations_are_elements_in_html_and_markers_in_plain_text() -> None:

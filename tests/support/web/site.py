@@ -149,6 +149,7 @@ class WebPage:
         """
         body = re.sub(r'<span class="avatar[^>]*>[^<]*</span>', "", self.text.partition("</head>")[2])
         body = re.sub(r'<mark class="badge">(.*?)</mark>', r"⟦\1⟧", body)
+        body = re.sub(r'<small class="remark">\((.*?)\)</small>', r"⟦\1⟧", body)
         body = re.sub(r"<q .*?</q>", lambda quote: quote[0].replace("<br>", " &gt; "), body)
         body = re.sub(r"</?(?:strong|bdi|time|a|span|code)\b[^>]*>", "", body)
         return " ".join(unescape(re.sub(r"<[^>]+>", " ", body)).split())
