@@ -9,6 +9,8 @@ from typing import Any, Final
 
 from bot.contracts.interactions import Suggestion
 from bot.dates import AmbiguousDateError
+from bot.dates.predicates import find_days_ago
+from bot.dates.timezones import to_local_date
 from bot.errors import CommandError
 from bot.framework import visibility
 from bot.framework.context import CommandContext
@@ -36,6 +38,7 @@ from bot.parse.schedule import complete_reschedule_phrase, parse_schedule, parse
 from bot.parse.values import DEFAULT_CHOICE_KEYWORD, ArgumentConversionError, convert_arguments
 from bot.ports.store import T
 from bot.rendering.formatter import localize_datetime
+from bot.rendering.phrases import join_facts
 
 SUGGESTED_DATES: Final = (
     ("in 1 week", Text("In 1 week")),
@@ -180,11 +183,17 @@ def _format_understood_date(ctx: CommandContext[T], instant: datetime, *, has_ti
 
 
 def _list_preset_dates(ctx: CommandContext[T], param_type: DateTimeParam) -> list[Suggestion]:
-    # A label is in the language in which Convenor reads the caller's dates, which need not be the platform's.
-    return [
-        Suggestion(text, verbatim_text(ctx.localize(label)), to_text(LongDate(_parse_date(ctx, param_type, text))))
-        for text, label in (_SUGGESTED_PAST_DAYS if param_type.is_past else SUGGESTED_DATES)
-    ]
+    suggestions = []
+    for text, label in _SUGGESTED_PAST_DAYS if param_type.is_past else SUGGESTED_DATES:
+        instant = _parse_date(ctx, param_type, text)
+        long_date = to_text(LongDate(instant))
+        if find_days_ago(text) is None:
+            # A label is in the language in which Convenor reads the caller's dates, which need not be the platform's.
+            suggestions.append(Suggestion(text, verbatim_text(ctx.localize(label)), long_date))
+        else:  # "2 days ago" is understood only in English, so its translation cannot be the label.
+            day = to_local_date(instant, ctx.locale.timezone)
+            suggestions.append(Suggestion(text, verbatim_text(day.isoformat()), join_facts([label, long_date])))
+    return suggestions
 
 
 def _parse_date(ctx: CommandContext[T], param_type: DateTimeParam, text: str) -> datetime:
