@@ -85,7 +85,7 @@ async def simulate_failover(postgres_url: str, folder: Path, kills: int) -> Faul
         ana = balancer.users[0]
         assert "RDAP" in await balancer.send(ana, "glossary list"), "the group's history is there"
         reply = await balancer.send(ana, 'poll open "Continue the work?" method:vote')
-        assert "poll posted" in reply.lower(), reply
+        assert "posted in" in reply.lower(), reply
         expected = await _kill_under_load(balancer, kills)
         await balancer.send(ana, f"poll cancel {POLL} confirmed:yes")
         await _wait_for_deliveries(postgres_url)
@@ -155,7 +155,7 @@ async def _kill_under_load(balancer: LoadBalancer, kills: int) -> Counter[str]:
         question = f"Question {number} of the test"
         reply = await balancer.send(balancer.users[0], f'poll open "{question}" allow_duplicate:yes')
         # The cards are late if the instance that was sending them has been killed.
-        assert "poll posted" in reply.lower() or "Not yet posted:" in reply, reply
+        assert "posted in" in reply.lower() or "Not yet posted:" in reply, reply
         expected.update((question, f"Slack: {question}", f"Discord: {question}"))
 
     async with asyncio.TaskGroup() as workers:

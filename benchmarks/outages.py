@@ -39,7 +39,7 @@ POLL_COUNT = 4
 """The number of reminders and of non-binding polls that become due during the outage. A binding poll would wait."""
 LEAD_TIME = timedelta(hours=1)
 REPEAT_NOTICE = "This may be a duplicate"
-_MARKUP = re.compile(r"[*_]|^(-#|###) ", re.MULTILINE)
+_MARKUP = re.compile(r"[*_]|^(-#|#+) ", re.MULTILINE)
 _LINK = re.compile(r"<http[^|>]*\|([^>]*)>|\[([^]]*)\]\(http[^)]*\)")
 """A Slack or Discord link. The groups capture its label."""
 

@@ -33,8 +33,8 @@ WORD = re.compile(r"[^\W\d_]+")
 
 
 def extract_words(texts: Iterable[str]) -> set[str]:
-    """Return the case-folded words in texts, without placeholders."""
-    return {word.casefold() for text in texts for word in WORD.findall(re.sub(r"\{\w+\}", " ", text))}
+    """Return the case-folded words in texts, without placeholders and the channel's name."""
+    return {word.casefold() for text in texts for word in WORD.findall(re.sub(r"\{\w+\}|#main", " ", text))}
 
 
 @pytest.fixture(scope="module")

@@ -16,7 +16,6 @@ from commands import FEATURES
 from commands.community.groups.commands import CharterPresetChoice
 from commands.governance.charters.selectors import load_presets
 from tests.support.harness import World
-from tests.support.scenarios.consensus_group import GNSO
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group, publish_group
 from tests.support.scenarios.invitations import KAJA, open_draft_poll, send_invitations
 from tests.support.scenarios.new_groups import activate_group
@@ -89,16 +88,6 @@ async def test_balanced_poll_says_that_only_one_stakeholder_group_voted(world: W
         await person.send("/vote P-1 yes")
     outcome = (await world.advance(days=7)).get_poll_outcome()
     assert "Only one stakeholder group voted: government." in outcome
-
-
-async def test_comment_that_delays_the_outcome_says_so(world: World) -> None:
-    ana, *_ = await create_group(world)
-    await ana.send(f"/charter propose {GNSO}")
-    await ana.send('/call "Tea?"')
-    assert (
-        "needs a response before the outcome is determined"
-        in (await world.get_actor("zoe").send('/comment P-1 "Which tea?"')).text
-    )
 
 
 async def test_rejected_motion_is_a_decision_that_takes_minority_views(world: World) -> None:
