@@ -133,11 +133,9 @@ def remove_repeats(content: DigestContent, counts: Mapping[str, LazyText]) -> Di
     results = {item.short_id: item.text for item in content.undecided}
     notes = {item.short_id: item.text for item in content.progress}
     answered = {item.short_id: item.text for item in content.answers}
-    # Where silence can carry a poll, the request to respond already says that it is blocked.
-    blocked_ids = {
-        poll.short_id
-        for poll in content.polls_at_risk
-        if poll.is_urgent and not (poll.is_silence_agreement or poll.is_record)
+    # The request to respond already mentions an objection that blocks its poll.
+    objected_ids = {
+        poll.short_id for poll in content.polls_at_risk if poll.is_urgent and not (poll.is_blocked or poll.is_record)
     }
 
     def claim(items: Iterable[SummaryItem]) -> tuple[SummaryItem, ...]:
@@ -158,7 +156,7 @@ def remove_repeats(content: DigestContent, counts: Mapping[str, LazyText]) -> Di
         if row.short_id in results and not row.policy.is_result:
             request = Text("{text}.", text=row.lead) if row.lead else row.news
             return replace(row, lead=None, news=join_lines(results[row.short_id], request))
-        objection = Text("An objection is open.") if row.short_id in blocked_ids else None
+        objection = Text("An objection is open.") if row.short_id in objected_ids else None
         sentences = row.news, objection, counts.get(row.topic_id)
         lines = join_sentences(*sentences) if any(sentences) else None, answered.get(row.short_id)
         return replace(row, news=join_lines(*lines)) if any(lines) else row

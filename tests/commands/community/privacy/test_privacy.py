@@ -78,7 +78,7 @@ async def test_erasure_removes_contributions_from_cards(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT})
     await ana.send("/member role @ben facilitator")
     await ana.send('/poll open "Black tea?"')
-    assert "ben cancelled this poll." in (await ben.send('/poll cancel P-1 "The kettle is broken"')).get_post()
+    assert "Cancelled. By ben." in (await ben.send('/poll cancel P-1 "The kettle is broken"')).get_post()
     assert "kettle" in (await ana.send("/poll P-1")).text
     card = "\n".join((await erase_own_data(ben)).posts)
     assert "Cancelled." in card
