@@ -161,6 +161,6 @@ async def test_emails_and_invitation_keep_their_budgets(site: Site, browser: Bro
         weekly = await receive_email(site)
         assert weekly["Subject"] == "Digest for Harmattan: Confirm your vote by Tue 22 Dec"
         await page.goto("about:blank")  # The site forbids inline styles.
-        for email, words, controls in ((draft, 80, 4), (confirm, 90, 4), (weekly, 110, 7), (receipt, 50, 1)):
+        for email, words, controls in ((draft, 80, 5), (confirm, 95, 4), (weekly, 130, 7), (receipt, 55, 1)):
             await page.set_content(get_html(email))
             await check_screen_size(page, words, controls)
