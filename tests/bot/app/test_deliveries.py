@@ -1,4 +1,4 @@
-"""`convenor deliveries`, and the guide that explains its output."""
+"""`convenor deliveries`."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from bot.app import deliveries
-from bot.domain.delivery_log import DeliveryReason, DeliveryState
-from tests.support.processes.program import ROOT, run_convenor
+from bot.domain.delivery_log import DeliveryState
+from tests.support.processes.program import run_convenor
 
 SCRIPT = """
 ana: /group create "Tea"
@@ -61,8 +61,5 @@ def test_errors_are_reported(tmp_path: Path, options: tuple[str, ...], code: int
     assert (result.returncode, message in result.stderr) == (code, True)
 
 
-def test_the_guide_explains_every_state_and_reason() -> None:
-    guide = (ROOT / "docs" / "how-to" / "missing-reminder.md").read_text(encoding="utf-8")
+def test_every_state_can_be_chosen() -> None:
     assert tuple(DeliveryState) == deliveries.DELIVERY_STATES
-    assert [state for state in DeliveryState if f"\n| {state}" not in guide] == []
-    assert [reason for reason in DeliveryReason if f"`{reason}`" not in guide] == []

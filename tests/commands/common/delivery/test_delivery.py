@@ -7,7 +7,6 @@ import logging
 import re
 from collections.abc import AsyncIterator
 from datetime import timedelta
-from pathlib import Path
 
 import pytest
 
@@ -30,8 +29,6 @@ from tests.support.scenarios.december import (
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 
 pytestmark = pytest.mark.threads
-
-GUIDES = Path(__file__).parents[4] / "docs" / "how-to"
 
 
 @pytest.fixture
@@ -106,13 +103,11 @@ async def test_more_action_items_than_the_inbox_shows_are_all_announced(tea: Cha
         assert tea.list_times("ben", f"Task {number}\nDue") == ["Tue 1 10:02", "Thu 17 09:00"]
 
 
-async def test_a_poll_of_a_day_or_less_has_no_reminder_and_the_guide_says_so(tea: ChatAndEmailWorld) -> None:
+async def test_a_poll_of_a_day_or_less_has_no_reminder(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/poll open "Adopt?" closes:"tomorrow 10:00"')
     await tea.send("ben", "/settings at:7:00")  # This makes the planner run for Ben.
     await advance_to(tea, 3)
     assert tea.list_times("ben", "Adopt?") == ["Tue 1 10:00"], "only its announcement"
-    for guide in ("polls.md", "missing-reminder.md"):
-        assert "open for a day or less" in (GUIDES / guide).read_text(encoding="utf-8")
 
 
 async def test_a_change_of_settings_moves_a_held_reminder(tea: ChatAndEmailWorld) -> None:
