@@ -50,7 +50,6 @@ class LinkedAccount(Model, table=True):
     account: AccountRef = account_column(Text("linked accounts"), primary_key=True)
     issuer_account: AccountRef = address_column(AccountRef)
     name: str
-    linked_at: datetime = datetime_column()
 
 
 class LinkedParticipant(Model, table=True):

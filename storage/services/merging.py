@@ -109,7 +109,6 @@ def link_account(
     second_id: PersonId | None,
     account: AccountRef,
     name: str,
-    now: datetime,
 ) -> None:
     """Give an account, with its person's memberships, to the person `first_id`, who asked from `issuer`.
 
@@ -118,7 +117,7 @@ def link_account(
     preferred = linking.list_accounts(session, first_id)[0]
     either = col(Membership.person_id).in_([first_id] if second_id is None else [first_id, second_id])
     session.exec(sa.update(Membership).where(either, IS_EMAIL_ONLY_CONDITION).values(started_by_email=True))
-    session.add(LinkedAccount(account=account, issuer_account=issuer, name=name, linked_at=now))
+    session.add(LinkedAccount(account=account, issuer_account=issuer, name=name))
     if second_id is None:
         people.add_account(session, first_id, account)
     else:

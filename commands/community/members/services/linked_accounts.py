@@ -42,7 +42,7 @@ def link_caller(
     previous_name = name if caller_id is None else people.get_person_name(tx, caller_id)
     for duplicate in duplicates:
         memberships.end_membership(tx, duplicate.membership_id, ctx.now)
-    merging.link_account(tx, link_code.person_id, link_code.account, caller_id, account, previous_name, ctx.now)
+    merging.link_account(tx, link_code.person_id, link_code.account, caller_id, account, previous_name)
     rotations.schedule_replanning_for_person(tx, link_code.person_id, ctx.now)
     prospects.refresh_cards_for_person(tx, link_code.person_id)
     delivery_log.schedule_notification_planning(tx, link_code.person_id, ctx.now)

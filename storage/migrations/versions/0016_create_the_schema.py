@@ -5,7 +5,7 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "0015"
+revision = "0016"
 down_revision = None
 branch_labels = None
 depends_on = None
@@ -178,7 +178,6 @@ def upgrade() -> None:
         sa.Column("account", sa.String(), nullable=False),
         sa.Column("issuer_account", sa.String(), nullable=False),
         sa.Column("name", sa.String(), nullable=False),
-        sa.Column("linked_at", sa.DateTime(timezone=True), nullable=False),
         sa.PrimaryKeyConstraint("account", name=op.f("pk_linked_account")),
     )
     op.create_table(
@@ -337,6 +336,24 @@ def upgrade() -> None:
     with op.batch_alter_table("change_notice", schema=None) as batch_op:
         batch_op.create_index(batch_op.f("ix_change_notice_entity_key"), ["entity_key"], unique=False)
         batch_op.create_index(batch_op.f("ix_change_notice_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "charter",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("version", sa.Integer(), nullable=True),
+        sa.Column("overrides", sa.Text(), nullable=False),
+        sa.Column("rules", sa.Text(), nullable=False),
+        sa.Column("adopted_at", sa.DateTime(timezone=True), nullable=True),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_charter_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_charter")),
+        sa.UniqueConstraint("group_id", "version", name=op.f("uq_charter_group_id_version")),
+        sa.UniqueConstraint("key", name=op.f("uq_charter_key")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("charter", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_charter_group_id"), ["group_id"], unique=False)
 
     op.create_table(
         "digest_schedule",
@@ -752,31 +769,6 @@ def upgrade() -> None:
         batch_op.create_index("ix_channel_listed", ["listed_workspace", "group_id"], unique=False)
         batch_op.create_index(batch_op.f("ix_channel_next_sync_at"), ["next_sync_at"], unique=False)
         batch_op.create_index(batch_op.f("ix_channel_shared_address"), ["shared_address"], unique=False)
-
-    op.create_table(
-        "charter",
-        sa.Column("id", sa.Integer(), nullable=False),
-        sa.Column("key", sa.String(), nullable=False),
-        sa.Column("group_id", sa.Integer(), nullable=False),
-        sa.Column("version", sa.Integer(), nullable=True),
-        sa.Column("overrides", sa.Text(), nullable=False),
-        sa.Column("rules", sa.Text(), nullable=False),
-        sa.Column("proposer_number", sa.Integer(), nullable=False),
-        sa.Column("proposed_at", sa.DateTime(timezone=True), nullable=False),
-        sa.Column("adopted_at", sa.DateTime(timezone=True), nullable=True),
-        sa.ForeignKeyConstraint(
-            ["group_id", "proposer_number"],
-            ["participant.group_id", "participant.number"],
-            name=op.f("fk_charter_group_id_proposer_number_participant"),
-        ),
-        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_charter_group_id_group")),
-        sa.PrimaryKeyConstraint("id", name=op.f("pk_charter")),
-        sa.UniqueConstraint("group_id", "version", name=op.f("uq_charter_group_id_version")),
-        sa.UniqueConstraint("key", name=op.f("uq_charter_key")),
-        sqlite_autoincrement=True,
-    )
-    with op.batch_alter_table("charter", schema=None) as batch_op:
-        batch_op.create_index(batch_op.f("ix_charter_group_id"), ["group_id"], unique=False)
 
     op.create_table(
         "digest_issue",
@@ -2261,11 +2253,6 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("stakeholder", sa.String(), nullable=False),
-        sa.Column(
-            "role",
-            sa.Enum("observer", "member", "facilitator", "coordinator", name="role", native_enum=False, length=None),
-            nullable=False,
-        ),
         sa.Column("region", sa.String(), nullable=False),
         sa.Column("affiliation", sa.String(), nullable=False),
         sa.Column("is_available", sa.Boolean(), nullable=False),
