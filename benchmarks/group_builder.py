@@ -19,8 +19,8 @@ from bot.ports.queues import QueuePriority
 from bot.system import VirtualClock
 from storage.db.base import get_table
 from storage.groups.tables import Account, Membership, Participant, Person, StakeholderGroup
-from storage.polls import polls
 from storage.polls.ballots import Ballot
+from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 from tests.support.harness import START
 
@@ -140,8 +140,7 @@ class BenchGroup:
 
 def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
     """Insert one ballot per member into a poll."""
-    poll = polls.find_by_id(tx, poll_id)
-    assert poll is not None
+    poll = tx.get_one(Poll, poll_id)
     digest = poll.current_text_digest
     ballots = [
         {

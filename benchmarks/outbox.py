@@ -20,7 +20,7 @@ from bot.jobs.outbox_dispatcher import BATCH_SIZE
 from bot.ports.queues import QueuePriority
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, RESULT_MESSAGE_KIND
 from storage.engine import outbox
-from storage.polls import polls
+from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 from tests.support.database.growth import count_sqlite_steps
 from tests.support.harness import START, TIMEOUT_SECONDS
@@ -67,8 +67,7 @@ def run_benchmark() -> Iterator[Measurement]:
 
 def _queue_daily_messages(tx: UnitOfWork, count: int) -> None:
     """Queue private messages at the priority of daily ones. Each is a poll card, which costs as much to render."""
-    poll = polls.find_by_id(tx, 1)
-    assert poll is not None
+    poll = tx.get_one(Poll, 1)
     for number in range(count):
         address = ChannelRef.for_private_conversation(make_console_account(format_voter_name(number)))
         outbox.enqueue_card(tx, POLL_CARD_KIND, poll.key, address, START, QueuePriority.LOW)

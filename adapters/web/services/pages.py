@@ -109,7 +109,6 @@ class PublicPages(Generic[T]):
     Args:
         engine: Runs the commands that produce the pages.
         url: The site's public URL.
-        cache_seconds: How long to cache pages for anonymous visitors.
         sends_email: Whether people can sign in by email.
         layout: The page layout.
         render_form: Renders the form that is embedded in an entity's page.
@@ -119,7 +118,6 @@ class PublicPages(Generic[T]):
         self,
         engine: Engine[T],
         url: str,
-        cache_seconds: float = PAGE_CACHE_SECONDS,
         *,
         sends_email: bool = False,
         layout: PageLayout | None = None,
@@ -127,7 +125,6 @@ class PublicPages(Generic[T]):
     ) -> None:
         self._engine = engine
         self.url = url
-        self._cache_seconds = cache_seconds
         self._sends_email = sends_email
         self._layout = layout or PageLayout()
         self._render_form = render_form
@@ -205,7 +202,7 @@ class PublicPages(Generic[T]):
             self._cache.clear()
             self._cached_bytes = 0
         if response.status_code != 404:  # Its sign-in link repeats the whole query, which the key omits.
-            self._cache[key] = time.monotonic() + self._cache_seconds, response
+            self._cache[key] = time.monotonic() + PAGE_CACHE_SECONDS, response
             self._cached_bytes += len(response.body)
         return response
 

@@ -8,7 +8,6 @@ from argparse import Namespace
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
-from datetime import datetime
 from email.message import EmailMessage
 from email.policy import default
 from email.utils import make_msgid
@@ -28,7 +27,7 @@ from pymap.selected import SelectedMailbox
 from pysasl import SASLAuth
 from pysasl.hashing import Cleartext
 
-from tests.support.harness import START, TIMEOUT_SECONDS
+from tests.support.harness import TIMEOUT_SECONDS
 from tests.support.processes.program import get_free_port
 from tests.support.web.site import Site, open_site
 
@@ -144,7 +143,7 @@ def _get_port() -> int:
 
 
 @asynccontextmanager
-async def open_reply_mailbox(database: str, *, start: datetime = START) -> AsyncIterator[ReplyMailbox]:
+async def open_reply_mailbox(database: str) -> AsyncIterator[ReplyMailbox]:
     port = _get_port()
     options = Namespace(
         host="127.0.0.1",
@@ -173,7 +172,7 @@ async def open_reply_mailbox(database: str, *, start: datetime = START) -> Async
         patch.setattr(IMAPServer, "__call__", _serve_connection)
         await backend.start(stack)
         await IMAPService(backend, config).start(stack)
-        site = await stack.enter_async_context(open_site(database, start=start, CONVENOR_IMAP_URL=url))
+        site = await stack.enter_async_context(open_site(database, CONVENOR_IMAP_URL=url))
 
         async def append_to_inbox(raw: bytes) -> None:
             lines = re.sub(rb"\r?\n", b"\r\n", raw)

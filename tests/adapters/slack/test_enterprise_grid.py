@@ -47,8 +47,8 @@ class GridUser(SlackUser):
         }
         return super().make_command_payload(text, channel, command) | enterprise
 
-    def _make_action_payload(self, message: FakeMessage, action: Json, action_ts: str) -> Json:
-        payload = super()._make_action_payload(message, action, action_ts)
+    def _make_action_payload(self, message: FakeMessage, action: Json) -> Json:
+        payload = super()._make_action_payload(message, action)
         return payload | {"message": payload["message"] | {"team": NORTH}}
 
     def make_event_payload(self, **event: object) -> Json:
@@ -72,8 +72,8 @@ class ExternalUser(SlackUser):
     def _make_base_payload(self, channel: str = "") -> Json:
         return super()._make_base_payload(channel) | {"team": {"id": PARTNER, "domain": "partner"}}
 
-    def _make_action_payload(self, message: FakeMessage, action: Json, action_ts: str) -> Json:
-        payload = super()._make_action_payload(message, action, action_ts)
+    def _make_action_payload(self, message: FakeMessage, action: Json) -> Json:
+        payload = super()._make_action_payload(message, action)
         return payload | {"message": payload["message"] | {"team": NORTH}}
 
 

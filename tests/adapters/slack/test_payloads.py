@@ -206,10 +206,9 @@ def test_fake_payloads_match_the_samples() -> None:
         assert not collect_keys(sent) - known[kind], kind
 
 
-def collect_keys(payload: Mapping[str, Any], depth: int = 2) -> set[str]:
+def collect_keys(payload: Mapping[str, Any]) -> set[str]:
     names = {name for name, value in payload.items()}
-    if depth > 1:
-        for name, value in payload.items():
-            if isinstance(value, dict) and name not in ("state", "message"):
-                names |= {f"{name}.{inner}" for inner in value}
+    for name, value in payload.items():
+        if isinstance(value, dict) and name not in ("state", "message"):
+            names |= {f"{name}.{inner}" for inner in value}
     return names

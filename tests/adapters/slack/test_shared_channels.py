@@ -38,8 +38,8 @@ class ExternalUser(SlackUser):
     def make_command_payload(self, text: str, channel: str = "C0TEA", command: str = "/wg") -> Json:
         return super().make_command_payload(text, channel, command) | {"team_id": PARTNER}
 
-    def _make_action_payload(self, message: FakeMessage, action: Json, action_ts: str) -> Json:
-        payload = super()._make_action_payload(message, action, action_ts)
+    def _make_action_payload(self, message: FakeMessage, action: Json) -> Json:
+        payload = super()._make_action_payload(message, action)
         return payload | {"message": payload["message"] | {"team": TEAM}} if "message" in payload else payload
 
 
@@ -82,7 +82,7 @@ async def test_bolts_own_authorization_would_refuse_an_external_voter(rig: Slack
     authorize = AsyncInstallationStoreAuthorize(logger=silent_logger, installation_store=store, bot_only=True)
     card = FakeMessage("C0TEA", "1.1", "Green tea?", [])
     for user_type, is_refused in ((SlackUser, False), (ExternalUser, True)):
-        click = user_type(rig.slack, rig.deliver, "U0FAY", "fay")._make_action_payload(card, {}, "1.2")
+        click = user_type(rig.slack, rig.deliver, "U0FAY", "fay")._make_action_payload(card, {})
         context = AsyncBoltRequest(body=click, mode="socket_mode").context
         context["client"] = rig.workspaces.make_client(None)
         result = await authorize(context=context, enterprise_id=None, team_id=context.team_id, user_id=context.user_id)

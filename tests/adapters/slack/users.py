@@ -177,14 +177,14 @@ class SlackUser:
         """List the ephemeral and direct messages that this user has received."""
         return [message for message in self.slack.messages if self.id in (message.visible_to, message.channel[1:])]
 
-    def make_click_payload(self, message: FakeMessage, button: Json, *, action_ts: str = "") -> Json:
+    def make_click_payload(self, message: FakeMessage, button: Json) -> Json:
         chosen = {"text": button["text"], "value": button["value"]}
         action = {"type": "button", "action_id": button["action_id"], **chosen}
         if button.get("type") == "overflow":
             action = {"type": "overflow", "action_id": button["action_id"], "selected_option": chosen}
-        return self._make_action_payload(message, action, action_ts)
+        return self._make_action_payload(message, action)
 
-    def make_select_payload(self, message: FakeMessage, label: str, *, action_ts: str = "") -> Json:
+    def make_select_payload(self, message: FakeMessage, label: str) -> Json:
         """Build the payload for selecting the menu option with this label."""
         select, option = next(
             (menu, option) for menu in message.selects for option in menu["options"] if option["text"]["text"] == label
@@ -195,10 +195,10 @@ class SlackUser:
             "placeholder": select["placeholder"],
             "selected_option": option,
         }
-        return self._make_action_payload(message, action, action_ts)
+        return self._make_action_payload(message, action)
 
-    def _make_action_payload(self, message: FakeMessage, action: Json, action_ts: str) -> Json:
-        actions = [{"block_id": "b", "action_ts": action_ts or self.slack.make_id("1796115600."), **action}]
+    def _make_action_payload(self, message: FakeMessage, action: Json) -> Json:
+        actions = [{"block_id": "b", "action_ts": self.slack.make_id("1796115600."), **action}]
         view = (
             {"id": HOME_VIEW, "type": "home"} if message.channel == HOME_VIEW else self.slack.views.get(message.channel)
         )
@@ -263,7 +263,7 @@ class SlackUser:
             block = next(block for block in view["blocks"] if block.get("block_id") == [*inputs][-1])
             assert block["dispatch_action"]
             action = block["element"]
-        payload = self._make_action_payload(FakeMessage(view["id"], "", "", []), action, "")
+        payload = self._make_action_payload(FakeMessage(view["id"], "", "", []), action)
         payload["view"] = self.make_submission_payload(view, inputs)["view"]
         return await self.send_for_modal("interactive", payload)
 
@@ -316,10 +316,10 @@ class SlackUser:
             "event": {"user": self.id, "event_ts": "1796115600.000001", **event},
         }
 
-    async def mention_bot(self, text: str, channel: str = CHANNEL, thread: str = "") -> FakeMessage:
+    async def mention_bot(self, text: str, thread: str = "") -> FakeMessage:
         extra = {"thread_ts": thread} if thread else {}
         event = self.make_event_payload(
-            type="app_mention", text=f"<@U0CONVENOR> {text}", channel=channel, ts="1796115600.9", **extra
+            type="app_mention", text=f"<@U0CONVENOR> {text}", channel=CHANNEL, ts="1796115600.9", **extra
         )
         return await self.send_for_reply("events_api", event)
 

@@ -12,8 +12,8 @@ NAIROBI = NotificationSchedule("Africa/Nairobi")
 PARIS = NotificationSchedule("Europe/Paris")
 
 
-def make_time(day: int, hour: int, month: int = 12, minute: int = 0) -> datetime:
-    return datetime(2026, month, day, hour, minute, tzinfo=UTC)
+def make_time(day: int, hour: int, month: int = 12) -> datetime:
+    return datetime(2026, month, day, hour, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(

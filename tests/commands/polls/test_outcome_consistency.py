@@ -48,9 +48,9 @@ async def read_view(actor: Actor, line: str) -> str:
     return " ".join(format_response(await actor.world.dispatch(request)).split())
 
 
-def format_outcomes(models: Iterable[Mapping[str, Any]], title: str = "question") -> str:
-    """Format the title and the outcome of each read model that has one."""
-    return "\n".join(f"{model[title]} {model['outcome']['label']}" for model in models if model["outcome"])
+def format_outcomes(models: Iterable[Mapping[str, Any]]) -> str:
+    """Format the question and the outcome of each read model that has one."""
+    return "\n".join(f"{model['question']} {model['outcome']['label']}" for model in models if model["outcome"])
 
 
 async def list_outcome_views(ana: Actor, row: EndedPoll, lists: dict[str, str]) -> AsyncIterator[tuple[str, str]]:

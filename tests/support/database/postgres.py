@@ -223,11 +223,6 @@ class DatabasePool:
         self._to_drop.append(self._create("template0" if empty else self._server.template))
         return _with_database(self._server.url, self._to_drop[-1])
 
-    def copy_database(self, url: str) -> str:
-        """Copy a database that has no connections, including its unlogged tables, and return the copy's URL."""
-        self._to_drop.append(self._create(str(make_url(url).database)))
-        return _with_database(self._server.url, self._to_drop[-1])
-
     def _create(self, template: str) -> str:
         self._created_count += 1
         name = f"{self._server.prefix}_{os.getpid()}_{self._created_count}"

@@ -26,9 +26,9 @@ async def open_tea_group(database_url: str) -> AsyncIterator[ChatAndEmailWorld]:
         yield tea
 
 
-async def advance_to(tea: ChatAndEmailWorld, day: int, hour: int = 0, minute: int = 0) -> None:
+async def advance_to(tea: ChatAndEmailWorld, day: int, hour: int = 0) -> None:
     """Advance the clock to a time in December 2026."""
-    await tea.world.advance_to(make_december_time(day, hour, minute))
+    await tea.world.advance_to(make_december_time(day, hour))
 
 
 async def read_outcomes(tea: ChatAndEmailWorld, name: str, short_id: str | None = None) -> list[tuple[str, str, str]]:

@@ -66,9 +66,9 @@ class ApiClient:
             return ApiResponse(response.status, response.headers, await response.text())
 
 
-async def create_api_client(site: Site, actor: Actor, name: str = "Script", options: str = "scope:write") -> ApiClient:
+async def create_api_client(site: Site, actor: Actor, options: str = "scope:write") -> ApiClient:
     """Create an API token as an actor, and return a client that uses it."""
-    match = re.search(r"convenor_\S+", (await actor.send(f'/token add "{name}" {options}')).text)
+    match = re.search(r"convenor_\S+", (await actor.send(f'/token add "Script" {options}')).text)
     assert match
     return ApiClient(site.make_client(), match[0])
 

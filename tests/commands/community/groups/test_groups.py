@@ -27,10 +27,10 @@ async def list_stakeholder_names(world: World) -> list[str]:
 
 
 async def send_with_platform_info(
-    actor: Actor, line: str, channel: str = "#main", *, expect: Expectation = "success", **overrides: object
+    actor: Actor, line: str, *, expect: Expectation = "success", **overrides: object
 ) -> InteractionResult:
     """Send a command with some of the platform's facts about the caller overridden."""
-    request = actor.make_request(line, channel)
+    request = actor.make_request(line, "#main")
     platform_info: PlatformInfo = replace(request.platform_info, **overrides)  # type: ignore[arg-type]
     return await actor.submit_request(replace(request, platform_info=platform_info), expect=expect)
 

@@ -26,7 +26,6 @@ from storage.db import base, row_changes
 from storage.db.base import get_table, list_columns
 from storage.db.database import Database
 from storage.groups.tables import Membership, Participant
-from storage.polls import polls
 from storage.polls.ballots import Ballot
 from storage.polls.polls import Poll, PollMotion
 from storage.polls.text_versions import TextVersions
@@ -396,8 +395,7 @@ async def test_text_digests_do_not_depend_on_an_erased_name(world: World) -> Non
     await play_lines(world, "cleo: /member recall @ana by:@ben\nben dm: /privacy erase confirmed:yes")
 
     def compare_digests(tx: UnitOfWork) -> None:
-        poll = polls.find_by_id(tx, 4)
-        assert poll is not None
+        poll = tx.get_one(Poll, 4)
         assert "ben" not in poll.question
         unopened = base.copy_row(poll, text_versions=TextVersions())
         assert compute_text_versions(unopened, keeps_votes=False) == poll.text_versions
