@@ -37,7 +37,7 @@ DAY_PATTERNS: Final = (
     rf"#(?P<semester>[12]) semester{_LONG_YEAR}",
     rf"(?P<weekof>weekof)(?= (?:the )?(?:#?\d|{MONTH_PATTERN} (?:the )?#?\d))",  # "the week of march 8"
     rf"(?:#|the )(?P<day>\d\d?){_NO_HOUR}",
-    r"(?P<named>yesterday|today|tomorrow|overmorrow)",
+    r"(?P<named>ereyesterday|yesterday|today|tomorrow|overmorrow)",
     r"easter (?P<easter>-?\d+)",
     r"(?P<named>this)(?= (?:morning|afternoon|evening|noon)\b)",
     (
@@ -56,7 +56,7 @@ DAY_PATTERNS: Final = (
     rf"(?P<span>{OFFSET_PATTERN})(?: (?P<hence>hence|from))?",
 )
 DAY_REGEX_GROUP_NAMES: Final = collect_regex_group_names(DAY_PATTERNS)
-_NAMED_DAY_OFFSETS: Final = {"yesterday": -1, "today": 0, "this": 0, "tomorrow": 1, "overmorrow": 2}
+_NAMED_DAY_OFFSETS: Final = {"ereyesterday": -2, "yesterday": -1, "today": 0, "this": 0, "tomorrow": 1, "overmorrow": 2}
 _PERIOD_OFFSETS: Final = {None: 0, "this": 0, "next": 1, "coming": 1, "afternext": 2}
 _PERIOD_GROUPS: Final = frozenset({"month", "quarter", "semester", "period"})
 _MONTHS_PER_PERIOD: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}

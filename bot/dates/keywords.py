@@ -51,6 +51,7 @@ ENGLISH_KEYWORDS: Final = {
     "fri": "friday, fri",
     "sat": "saturday, sat",
     "sun": "sunday, sun",
+    "ereyesterday": "day before yesterday, the day before yesterday",
     "yesterday": "yesterday",
     "today": "today, 2day, to day",
     "tomorrow": "tomorrow, tmr, tmrw, tmw, tmrrw, tomo, tomoz, tomoro, 2moro, 2morrow, 2mrw, 2mro, to morrow, morrow",

@@ -26,7 +26,7 @@ _MIN_UNACCENTED_LENGTH: Final = 3
 """The shortest word that is also recognised without its accents. The French "à" must not match the English "a"."""
 _MARKER_ENTRY: Final = (
     r'(?m)^"?(mon|tue|wed|thu|fri|sat|sun|jan|feb|mar|apr|jun|jul|aug|sep|oct|nov|dec|today|tomorrow|yesterday|morning'
-    r"""|afternoon|evening|h|hour|min|day|week|month|every|telling|letters)"? = "([^"]*)\""""
+    r"""|ereyesterday|afternoon|evening|h|hour|min|day|week|month|every|telling|letters)"? = "([^"]*)\""""
 )
 """The entries of `typed.toml` that identify a language: common date words, and the `telling` and `letters` lists."""
 _FALSE_MARKERS: Final = frozenset(("ate", "dias", "julio", "marco", "mars", "minute", "minutes", "sept", "todo"))

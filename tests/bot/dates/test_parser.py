@@ -107,6 +107,8 @@ NAMED_DAYS = {
     "tomorrow 24:00": "Mon 2026-11-23 00:00",
     "day after tomorrow 10:00": "Mon 2026-11-23 10:00",
     "yesterday 15:00": "Fri 2026-11-20 15:00",
+    "the day before yesterday 15:00": "Thu 2026-11-19 15:00",
+    "avant-hier 15h": "Thu 2026-11-19 15:00",
     "today": "Sat 2026-11-21 23:59",
     "today 17:00": "Sat 2026-11-21 17:00",
     "today 08:00": "Sat 2026-11-21 08:00",
@@ -298,6 +300,28 @@ def test_english_and_french_phrases_are_parsed_in_either_language(text: str, exp
     candidate = parse_in_berlin(text, language=language)
     assert format_local(candidate) == expected
     assert candidate.timezone == BERLIN
+
+
+@pytest.mark.parametrize(
+    ("language", "texts"),
+    [
+        ("ar", "أول أمس | قبل أمس"),
+        ("es", "anteayer | antier | antes de ayer"),
+        ("fr", "avant-hier"),
+        ("pt", "anteontem | antes de ontem"),
+        ("ru", "позавчера"),
+        ("zh", "前天"),
+    ],
+)
+def test_the_day_before_yesterday_is_two_days_ago(language: str, texts: str) -> None:
+    with use_input_languages(language):
+        for text in split_cases(texts):
+            assert format_local(parse_in_berlin(f"{text} 15:00", language=language)) == "Thu 2026-11-19 15:00"
+
+
+def test_two_days_ago_in_arabic_is_not_in_two_days() -> None:
+    with use_input_languages("ar"), pytest.raises(DateParseError):
+        parse_in_berlin("منذ يومين", language="ar")
 
 
 @pytest.mark.parametrize(
