@@ -101,6 +101,21 @@ async def test_first_row_stays_apart_from_the_rule(world: World) -> None:
     assert "Abstain" in str(discord)
 
 
+async def test_longest_binding_poll_offers_abstention_in_its_menu_and_its_form(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(format_poll(25, "binding:yes"))
+    for payload in render_payloads(world.get_message("P-1")):
+        assert "Abstain" in str(payload)
+    (menu,) = (block for block in world.get_message("P-1").blocks if isinstance(block, Select))
+    assert menu.options[-1].value == "abstain"
+    form = await ana.open_form("/vote P-1")
+    assert [len(field.choices) for field in form.fields if field.choices] == [25, 1]
+    assert "Abstain" in (await ana.submit_form(form, **{"choice 1": "", "choice 2": "abstain"})).text
+    form = await ana.open_form("/vote P-1")
+    assert [field.value for field in form.fields if field.choices] == ["", "abstain"]
+    assert "25 Topic" in (await ana.submit_form(form, **{"choice 1": "#25", "choice 2": ""})).text
+
+
 async def test_discord_keeps_the_menu_in_a_notification_and_a_crowded_preview(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send(format_poll(10))

@@ -17,7 +17,6 @@ from bot.blocks import (
 from bot.domain.polls.choices import list_option_keys
 from bot.domain.polls.methods import ABSTAIN, OBJECT, VotingMethod
 from bot.framework.calls import SELECTED, button_for, select_for, unparsed
-from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import LazyText, Text
 from bot.i18n.input_words import matches_any_translation
 from bot.rendering.truncation import truncate_text
@@ -76,7 +75,7 @@ def render_vote_controls(poll: Poll) -> ButtonRow | Select:
         return ButtonRow([labels.make_vote_button(poll, get_ballot_form_title(poll)), abstain])
     if poll.method.has_custom_options:
         if not can_use_buttons(poll):
-            return _make_choice_select(poll, Text("Choose one option"), choices[:MAX_MENU_OPTIONS])
+            return _make_choice_select(poll, Text("Choose one option"), choices)
     elif len(choices) > MAX_OPTION_BUTTONS:
         return _make_choice_select(poll, Text("Choose your position"), choices)
     return ButtonRow(_make_choice_button(poll, choice) for choice in choices)
@@ -121,12 +120,6 @@ def get_ballot_form_title(poll: Poll) -> LazyText:
     if poll.rules.budget:
         return Text("Place dots")
     return BALLOT_FORM_PROMPTS[poll.method][1] if poll.method in BALLOT_FORM_PROMPTS else Text("Vote")
-
-
-def make_abstain_button_beside(poll: Poll, menu: Select) -> Button | None:
-    """Build the **Abstain** button, if the options have left no room for that in the menu."""
-    is_left_out = _offers_abstention(poll) and ABSTAIN in list_choices(poll.rules, poll.options)[len(menu.options) :]
-    return _make_choice_button(poll, ABSTAIN) if is_left_out else None
 
 
 def make_add_option_button(poll: Poll) -> Button | None:
