@@ -88,6 +88,11 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("join none", "member leave", ""),
         ("join government", "member join", "government"),
         ("turn yes", "rotation accept", ""),
+        ("volunteer T-4", "rotation accept", "T-4"),
+        ("volunteer for T-4", "rotation accept", "for T-4"),
+        ("volunteer for R-1", "rotation volunteer", "for R-1"),
+        ("volunteer", "rotation volunteer", ""),
+        ("I agree", "poll vote", "choice:yes"),
         ("manage people", "member list", ""),
         ("poll create Tea?", "poll open", "Tea?"),
         # A slash name that is also a noun.
