@@ -13,7 +13,6 @@ from datetime import datetime, timedelta
 from hashlib import sha256
 from typing import Generic
 
-from adapters.common.command_paths import ENTERED_FOR_PARAM, VOTE_PATH
 from adapters.common.links.claims import LinkClaims, OpenedLink, PageClaims, SessionClaims
 from bot.blocks import Block, Button, ListItem
 from bot.contracts.interactions import Request
@@ -176,8 +175,7 @@ def _is_privileged(signature: CommandSignature, arguments: Mapping[str, str]) ->
     """Return whether a request uses power over other people, such as cancelling a poll or entering their vote."""
     command = signature.command
     is_for_officers = command.permission in (Permission.FACILITATOR, Permission.COORDINATOR)
-    enters_vote = signature.path == VOTE_PATH and bool(arguments.get(ENTERED_FOR_PARAM))
-    return is_for_officers or command.manages_entity or enters_vote
+    return is_for_officers or command.manages_entity or any(map(arguments.get, command.managing_params))
 
 
 def _hash_page(page: PageClaims) -> str:

@@ -4,12 +4,17 @@ from __future__ import annotations
 
 import html
 import re
+from dataclasses import replace
 from urllib.parse import quote
 
 import pytest
 
 from adapters.common.links.claims import LinkClaims
+from adapters.common.links.scope import make_link_scope_hashes
 from adapters.email.inbound.quotes import extract_reply_text
+from bot.blocks import Button
+from bot.framework.payloads import encode_payload
+from bot.i18n import Text
 from tests.support.scenarios.invitations import collect_emails
 from tests.support.scenarios.linked_accounts import request_link_code
 from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group, open_emailed_poll
@@ -112,6 +117,42 @@ async def test_a_used_link_can_replace_its_own_vote_but_never_unnoticed(site: Si
         assert f"Your vote: {answer}" in (await amina.get("/harmattan/P-1")).visible_text
         assert list(await collect_emails(site)) == [AMINA_EMAIL]
     assert (await thief.get("/inbox")).status == 403
+
+
+async def test_a_used_link_answers_for_its_owner_but_manages_nothing(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    owner, _ = site.platform.links.verify(LinkClaims, (await open_emailed_poll(site)).partition("/in/")[2])
+    await ana.send('/member role "Amina Diallo" facilitator')
+    await ana.send('/action add "Book the room" who:"Amina Diallo, ana"')
+    await ana.send('/meet "Call" "in 9 days"')
+    await ana.send('/agenda add M-1 "Budget"')
+    await ana.send('/remind group "Send comments" "in 9 days"')
+    ids = {"action": "A-1", "meeting": "M-1", "reminder": "N-1", "poll": "P-1"}
+    thief = site.make_client()
+
+    async def is_allowed(entity: str, path: str, **values: str) -> bool:
+        claims = LinkClaims(owner.user_key, "poll show", {"poll": "P-1"}, "harmattan")
+        button = Button(Text("Details"), path, ((entity, ids[entity]), ("group", "1")))
+        hashes = make_link_scope_hashes([button], site.world.app.engine.signatures)
+        link = site.platform.links.make_personal_url(replace(claims, scope_hashes=hashes))
+        await amina.get(link)
+        payload = encode_payload(path, (*button.values, *values.items()))
+        _, form_data = (await thief.get(link)).get_submission("No")
+        page = await thief.post("/do", {**form_data, "press": payload}, expect="any")
+        return "This link has already been used" not in page.visible_text
+
+    assert not await is_allowed("action", "action edit", text="Resign")
+    assert not await is_allowed("action", "action done", everyone="yes")
+    assert not await is_allowed("action", "action cancel")
+    assert not await is_allowed("meeting", "meeting edit", link="https://evil.test")
+    assert not await is_allowed("meeting", "meeting rsvp", answer="apologies", who="ana")
+    assert not await is_allowed("meeting", "agenda remove", item="1")
+    assert not await is_allowed("meeting", "meeting cancel")
+    assert not await is_allowed("reminder", "reminder cancel")
+    assert not await is_allowed("poll", "action import", items="ana: resign", confirmed="yes")
+    assert await is_allowed("action", "action done")
+    assert await is_allowed("meeting", "meeting rsvp", answer="apologies")
 
 
 @pytest.mark.parametrize("signs_in_with_code", [False, True])
