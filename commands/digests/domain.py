@@ -50,15 +50,14 @@ class DigestContent:
     people: tuple[SummaryItem, ...] = ()
     """Who joined, left or moved."""
     low_turnout: tuple[SummaryItem, ...] = ()
-    invitations: tuple[SummaryItem, ...] = ()
-    """For a coordinator, one line that counts the unanswered invitations."""
+    unreached: tuple[SummaryItem, ...] = ()
+    """For a coordinator, the counts of members who get no notifications, and of unanswered invitations."""
     overdue: tuple[SummaryItem, ...] = ()
     finished: tuple[SummaryItem, ...] = ()
     due_soon: tuple[SummaryItem, ...] = ()
     undated: tuple[SummaryItem, ...] = ()
     member_states: tuple[SummaryItem, ...] = ()
     """The members who are not notified. Only a full digest names them."""
-    unreached: tuple[SummaryItem, ...] = ()
     progress: tuple[SummaryItem, ...] = ()
     updates: tuple[SummaryItem, ...] = ()
     meetings: tuple[InboxItem, ...] = ()
@@ -73,7 +72,7 @@ class DigestContent:
     def stuck(self) -> tuple[SummaryItem, ...]:
         """What is held up, apart from the reader's own duties."""
         ended = (item for item in self.undecided if item.is_urgent)
-        return *self.polls_at_risk, *ended, *self.overdue, *self.unreached
+        return *self.polls_at_risk, *ended, *self.overdue
 
     @property
     def to_resolve(self) -> tuple[SummaryItem, ...]:

@@ -65,7 +65,7 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
         waiting=_make_section(ctx, content.waiting),
         done=_make_section(ctx, content.results + content.finished),
         answers=_make_section(ctx, content.answers),
-        people=_make_section(ctx, content.people + content.low_turnout + content.invitations),
+        people=_make_section(ctx, content.people + content.low_turnout + content.unreached),
         coming_up=_make_section(ctx, [*map(views.make_dated_item, dates), *content.undated]),
         decided=_make_section(ctx, content.decided),
         undecided=_make_section(ctx, content.undecided),

@@ -203,7 +203,9 @@ async def test_digest_includes_the_whole_daily_message_of_that_morning(world: Wo
 async def test_only_coordinators_see_who_is_not_notified(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send("/member import Rui Paz, government")
-    assert "1 member gets no notifications." in (await ana.send("/digest show")).text
+    digest = (await ana.send("/digest show")).text
+    assert "1 member gets no notifications." in digest
+    assert "Nothing needs you" in digest, "it can stay so for years"
     digest = (await ana.click("Full digest")).text
     assert "Rui Paz\nUnreachable" in digest
     assert "Add address" in digest
