@@ -228,13 +228,17 @@ def render_response_request(objection: Objection) -> InboxItem:
     lead = _format_response_deadline(objection.poll)
     subject_lead = Text("Respond to an objection")
     buttons = (respond, *(list_ways_forward(objection.poll) or (make_details_button(objection.poll),)))
+    # The row may also have the button for the reader's own response to the proposal.
+    row_button: Button | None = replace(respond, label=Text("Respond to {name}", name=name))
     if objection.is_dispute:
         news = Text("{name} disputes this record.", name=name)
         subject_lead = Text("Disputed")
         buttons = (make_edit_record_button(objection.poll), respond, *list_vote_buttons(objection.poll))
+        row_button = None
     item = _make_inbox_item(objection, lead, news, *buttons, quote=objection.text)
     remedy = format_remedy(verbatim_text(objection.remedy)) if objection.remedy else None
-    return replace(item, subject_lead=subject_lead, detail=to_blocks([Quote(remedy) if remedy else None]))
+    detail = to_blocks([Quote(remedy) if remedy else None])
+    return replace(item, subject_lead=subject_lead, detail=detail, row_button=row_button)
 
 
 def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Passage]) -> InboxItem:
