@@ -59,8 +59,7 @@ def get_call_to_vote(
 ) -> CallToVote:
     """Collect what a voter is told about an open poll, or the whole channel if `voter` is None.
 
-    A secret vote is always ignored, unless somebody else has entered it. `batch` has all polls
-    in a list that has this one. Their changes are read together.
+    A secret vote is always ignored. `batch` has all polls in a list that has this one. Their changes are read together.
     """
     entered_by = voter.entered_by_number if voter and voter.has_voted and not ignores_vote else None
     if ignores_vote or poll.rules.is_secret:

@@ -120,6 +120,12 @@ async def test_vote_result_and_digest_read_well_on_a_phone(site: Site, browser: 
                 assert not await list_accessibility_violations(page)
 
 
+async def test_notice_of_an_entered_vote_states_it_below_the_subject(site: Site) -> None:
+    email = await receive_email(site, '/poll open "Meet where?" Lima, Accra', '/vote P-1 Accra for:"Amina Diallo"')
+    assert "Your vote: Accra." in get_email_text(email)
+    assert "Accra" not in email["Subject"]
+
+
 async def test_long_proposal_has_an_excerpt_without_answers_and_a_short_subject(site: Site) -> None:
     text = "We publish.\n\n" + "More words. " * 200
     email = await receive_email(site, f'/poll open "{"Adopt it? " * 12}" text:"{text}" closes:"in 5 days"')
@@ -161,6 +167,6 @@ async def test_emails_and_invitation_keep_their_budgets(site: Site, browser: Bro
         weekly = await receive_email(site)
         assert weekly["Subject"] == "Digest for Harmattan: Confirm your vote by Tue 22 Dec"
         await page.goto("about:blank")  # The site forbids inline styles.
-        for email, words, controls in ((draft, 80, 5), (confirm, 95, 4), (weekly, 130, 7), (receipt, 55, 1)):
+        for email, words, controls in ((draft, 71, 4), (confirm, 91, 4), (weekly, 128, 7), (receipt, 54, 1)):
             await page.set_content(get_html(email))
             await check_screen_size(page, words, controls)
