@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 import sqlalchemy as sa
 
@@ -317,3 +319,9 @@ async def test_verifier_finds_a_forged_record(world: World, forgery: str) -> Non
         connection.exec_driver_sql(forgery)
     (report,) = await world.read_db(lambda tx: list(verification.verify_all_groups(tx.connection())))
     assert "P-1" in " ".join(format_problems(report))
+
+
+async def test_members_are_told_the_hour_at_which_a_record_becomes_final(world: World) -> None:
+    ana, _, _, dan = await set_up_group(world)
+    await ana.send(HALL)
+    assert re.search(r"Final on [^.]*\d\d:\d\d[^.]* unless disputed", (await dan.send("/vote")).text)
