@@ -139,7 +139,7 @@ def _customize_web_confirmation(ctx: Context, arguments: Mapping[str, Any], form
         people=arguments.get("people") or "",
         columns=arguments.get("columns") or "",
     )
-    names = creation.resolve_stakeholders(ctx, planned, negotiate_language(ctx.locale.language), [])
+    names = creation.list_founder_choices(ctx, planned, negotiate_language(ctx.locale.language))
     city = _make_city_field(ctx, form)
     submit = Text("Create and invite") if arguments.get("people") else Text("Create group")
     title = Text("Create {group}", group=arguments.get("name", ""))
@@ -150,12 +150,12 @@ def _customize_web_confirmation(ctx: Context, arguments: Mapping[str, Any], form
     own = arguments.get("stakeholder") or creation.find_own_stakeholder(ctx, planned, names)
     if names and own not in (*names, NO_STAKEHOLDER_GROUP):
         choices = (
-            *(Suggestion(name, Text("{name}", name=StakeholderName(name))) for name in names),
+            *(Suggestion(name, Text("{name}", name=StakeholderName(capitalize_first(name)))) for name in names),
             Suggestion(NO_STAKEHOLDER_GROUP, Text("No stakeholder group")),
         )
         label = Text("Which stakeholder group do you represent?")
         missing.append(FormField("stakeholder", label, FieldType.RADIO, required=True, choices=choices))
-    return replace(form, title=title, subtitle=title, submit_label=submit, fields=tuple(missing))
+    return replace(form, title=title, subtitle=None, submit_label=submit, fields=tuple(missing))
 
 
 def _make_city_field(ctx: Context, form: Form) -> FormField:

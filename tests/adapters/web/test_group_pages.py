@@ -190,6 +190,40 @@ async def test_founder_chooses_a_stakeholder_group(site: Site) -> None:
     assert "Government 2 notified" in poll.visible_text
 
 
+async def preview_group(site: Site, founder: WebClient, people: str, **values: str) -> WebPage:
+    form = await founder.get(make_create_first_group_url(site.platform.links))
+    identity = {"own_name": "Hana Ito", "own_mail": "hana@example.org"}
+    return await submit_web_form(founder, "Continue", form, name="Coastal Data WG", people=people, **identity, **values)
+
+
+async def test_founder_can_represent_a_default_group_that_no_invitee_does(site: Site) -> None:
+    hana = site.make_client()
+    preview = await preview_group(site, hana, "Luz Vega, luz@example.org, government")
+    assert "Technical community" in preview.visible_text
+    await submit_web_form(hana, "Send me the link", preview, zone="Africa/Nairobi", stakeholder="technical community")
+    (email,) = site.mail_server.take_emails()
+    confirmation = await hana.get(get_email_link(email))
+    assert "Create Coastal Data WG Create Coastal Data WG" not in confirmation.visible_text
+    await hana.click("Create and invite", confirmation)
+    members = (await hana.get(f"{GROUP_PATH}/members")).visible_text
+    assert "2 members in 2 stakeholder groups" in members
+    assert "technical community 1 voting" in members
+    assert "civil society" not in members
+
+
+@pytest.mark.parametrize(
+    ("invited", "values"),
+    [("Governments", {}), ("Government", {"stakeholders": "Government\nCivil society"})],
+    ids=["names of their own", "edited list"],
+)
+async def test_founder_is_not_offered_default_groups_that_were_replaced(
+    site: Site, invited: str, values: dict[str, str]
+) -> None:
+    preview = await preview_group(site, site.make_client(), f"Luz Vega, luz@example.org, {invited}", **values)
+    assert "Which stakeholder group do you represent?" in preview.visible_text
+    assert "Technical community" not in preview.visible_text
+
+
 async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Site, email_group: EmailGroup) -> None:
     hana = email_group.hana
     luz = site.make_client()
