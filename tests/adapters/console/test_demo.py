@@ -49,6 +49,8 @@ async def test_demo_lasts_under_a_minute_and_fits_78_columns(pooled_database_url
     assert 25 < sum(pauses) < 60
     lines = "".join(output).split("\n")
     assert "".join(output).count("Your week in") == 1
+    digest = "".join(output).partition("Your week in")[2]
+    assert digest.index("Overdue") < digest.index("Done"), "what is overdue must not seem to be done"
     assert max(map(display_width, lines)) <= 78
     assert ["", ""] not in [lines[index : index + 2] for index in range(len(lines) - 1)]
 
