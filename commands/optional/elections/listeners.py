@@ -9,6 +9,7 @@ from bot.framework.events import MemberLeft, MembersChanged, MembersRemoved, Pol
 from bot.i18n import ShortDateTime, Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
+from commands.common.offices.terms_of_office import TERM_END_JOB
 from commands.optional.elections import domain, permissions
 from commands.optional.elections.services import new_election, results
 from commands.polls.domain.events import BindingPollEnded, BindingPollExtending
@@ -21,16 +22,17 @@ from storage.polls.binding_polls import get_latest_election_poll
 def open_vote_or_seat_winners(ctx: Context, event: BindingPollEnded) -> None:
     """Open the vote after a call for nominations has ended, or seat the winners after the vote.
 
-    Cancelled polls and polls outside elections are ignored.
+    A cancelled poll does neither, and polls outside elections are ignored.
 
     Raises:
         CommandError: Nobody stood, the vote could not open, nobody was elected, or a tie left seats undecided.
     """
     poll = event.poll
-    if (
-        poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND)
-        or event.end_reason is PollEndReason.CANCELLED
-    ):
+    if poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND):
+        return
+    # Expired terms go unreported during an election, and may remain after it.
+    TERM_END_JOB.schedule(ctx.tx, str(poll.group_id), ctx.now)
+    if event.end_reason is PollEndReason.CANCELLED:
         return
     election = elections.get_for_poll(ctx.tx, poll)
     if poll.purpose == elections.NOMINATION_BINDING_POLL_KIND:

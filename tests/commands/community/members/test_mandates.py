@@ -99,6 +99,20 @@ async def test_expired_appointments_end_except_the_callers(world: World, steerin
 
 
 @pytest.mark.all_modules
+async def test_term_that_expires_during_an_election_is_reported_when_it_is_cancelled(
+    world: World, steering_group: list[Actor]
+) -> None:
+    ana, *_ = steering_group
+    await ana.send("/member role @ben facilitator until:tomorrow")
+    await ana.send('/election open "Who?" facilitator until:2027-12-31 closes:"in 14 days"')
+    assert "term of office ended" not in "".join((await world.advance(days=3)).list_dms("ana"))
+
+    await ana.send('/poll cancel P-2 "Too early." confirmed:yes')
+
+    assert "term of office ended" in "".join((await world.advance(days=1)).list_dms("ana"))
+
+
+@pytest.mark.all_modules
 async def test_appointment_does_not_cheat_a_successor_of_their_term(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *others = steering_group
     await elect_gus(world, "facilitator")
