@@ -1,14 +1,12 @@
 """Generation of migrations from the models.
 
-    python -m storage.migrations --regenerate       replaces all migrations with one, until 0.4.0 is released
-    python -m storage.migrations "Add rotations"    adds a migration, from then on
+    python -m storage.migrations "Add rotations"
 
-Review an added migration, because a renamed column looks like one that was dropped and one that was added.
+Review the new migration, because a renamed column looks like one that was dropped and one that was added.
 """
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -38,36 +36,17 @@ from storage.services.migrate import make_alembic_config, upgrade_schema
 
 def add_migration(message: str) -> Path:
     """Write a migration with the differences between the models and the newest migration, and return its path."""
+    number = f"{int(get_latest_schema_version()) + 1:04}"
     with tempfile.TemporaryDirectory() as folder:
         database = Database(f"sqlite:///{Path(folder) / 'migrated.db'}")
         upgrade_schema(database)
-        return _write_migration(database, message, MIGRATIONS_DIR)
-
-
-def regenerate_migration() -> Path:
-    """Replace all migrations with one that creates the models' tables, and return its path.
-
-    It takes the next number, so that a database with the replaced schema is refused instead of looking current.
-    """
-    with tempfile.TemporaryDirectory() as folder:
-        empty = Database(f"sqlite:///{Path(folder) / 'empty.db'}")
-        written = _write_migration(empty, "Create the schema", Path(folder))
-        for replaced in MIGRATIONS_DIR.glob("*.py"):
-            replaced.unlink()
-        return Path(shutil.move(written, MIGRATIONS_DIR))
-
-
-def _write_migration(database: Database, message: str, folder: Path) -> Path:
-    """Write what a database lacks as the next migration. It follows the migrations in `folder`, if there are any."""
-    number = f"{int(get_latest_schema_version()) + 1:04}"
-    with database.begin_schema_change() as connection:
-        config = make_alembic_config(connection)
-        config.set_main_option("version_locations", str(folder).replace("%", "%%"))
-        config.cmd_opts = Namespace(quiet=True)
-        command.revision(
-            config, message, autogenerate=True, rev_id=number, process_revision_directives=_adjust_operations
-        )
-    return next(folder.glob(f"{number}_*.py"))
+        with database.begin_schema_change() as connection:
+            config = make_alembic_config(connection)
+            config.cmd_opts = Namespace(quiet=True)
+            command.revision(
+                config, message, autogenerate=True, rev_id=number, process_revision_directives=_adjust_operations
+            )
+    return next(MIGRATIONS_DIR.glob(f"{number}_*.py"))
 
 
 def _adjust_operations(_context: object, _revision: object, scripts: list[MigrationScript]) -> None:
@@ -124,11 +103,8 @@ def _get_default(column: sa.Column[Any], change: ModifyTableOps) -> str | sa.Tex
 def main() -> None:
     """Write the migration that the command line asks for, format it, and print its path."""
     parser = ArgumentParser(prog="python -m storage.migrations", description="Generate a migration from the models.")
-    action = parser.add_mutually_exclusive_group(required=True)
-    action.add_argument("message", nargs="?", help='what the added migration does, such as "Add rotations"')
-    action.add_argument("--regenerate", action="store_true", help="replace all migrations with one")
-    options = parser.parse_args()
-    path = regenerate_migration() if options.regenerate else add_migration(options.message)
+    parser.add_argument("message", help='what the migration does, such as "Add rotations"')
+    path = add_migration(parser.parse_args().message)
     subprocess.run([sys.executable, "-m", "ruff", "format", "--quiet", path], check=True)  # noqa: S603 - our own file
     sys.stdout.write(f"Wrote {path}\n")
 

@@ -1,0 +1,104 @@
+"""Every later version opens the data of 0.4.0, and understands the buttons and links that it sent.
+
+Version 0.4.0 wrote the files in `tests/data/0.4.0`, so never change them. `database.json` gives each table's columns,
+and then its rows. On Tuesday 1 December 2026, the group Harmattan has:
+
+- P-1, a consensus poll to which Cleo objects, and P-2, a secret ballot in which Ana and Ben have chosen Accra;
+- R-1, a rotation that begins on Monday;
+- two action items that are due on Friday, one for Ben and one for Cleo;
+- a reminder for Ana on Thursday, and a digest for the channel on Friday;
+- Kaja, who has been invited by email, and the card of P-3, which is still in the outbox.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from datetime import datetime
+from hashlib import sha256
+from pathlib import Path
+from typing import Any
+
+import pytest
+import sqlalchemy as sa
+from alembic import command
+
+from bot.contracts.interactions import RequestSource
+from bot.framework.payloads import decode_payload
+from storage.db.database import MIGRATIONS_DIR, Database
+from storage.services.migrate import make_alembic_config, migrate_database
+from tests.support.database.verification import assert_verified
+from tests.support.harness import Actor
+from tests.support.web.site import open_site
+
+SAVED_DATA = Path(__file__).parents[1] / "data/0.4.0"
+RELEASED_MIGRATIONS = {"0016_create_the_schema.py": "2e839807dc67c728801cf79dd838a38d45a95fbb89bcc91b73310aceac73f0d1"}
+"""The SHA-256 checksum of each migration that has been released."""
+
+
+def test_released_migrations_never_change() -> None:
+    for name, checksum in RELEASED_MIGRATIONS.items():
+        source = (MIGRATIONS_DIR / name).read_text(encoding="utf-8")
+        assert sha256(source.encode()).hexdigest() == checksum, f"Revert {name}, and add a new migration instead."
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_work_that_began_in_0_4_0_continues(empty_database_url: str) -> None:
+    sent = json.loads((SAVED_DATA / "sent.json").read_bytes())
+    now = datetime.fromisoformat(sent["saved_at"])
+    database = Database(empty_database_url)
+    load_saved_database(database)
+
+    migrate_database(database, now)
+
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
+        world = site.world
+        ben, cleo = world.get_actors("ben", "cleo")
+        assert any("Still in the outbox?" in post for post in (await world.advance(seconds=0)).channel_posts)
+
+        await click_button(ben, sent["agree_button"])
+        await click_button(ben, sent["done_button"])
+        await click_button(cleo, sent["lima_button"])
+        browser = site.make_client()
+        await browser.click("Accra", await browser.get(sent["email_link"]))
+
+        week = await world.advance(days=7)
+        posts = "\n".join(week.channel_posts)
+        assert "Accra: 3\nLima: 1" in posts
+        assert "The figures are old." in (await ben.send("/poll show P-1")).text
+        assert "Digest for Harmattan" in posts
+        assert "ben (civil society) facilitates" in posts
+        assert "Call the venue" in "\n".join(week.list_dms("ana"))
+        assert "Write the agenda" in "\n".join(week.list_dms("cleo"))
+        assert "Book the room" not in "\n".join(week.list_dms("ben"))
+        await assert_verified(world)
+
+
+async def click_button(actor: Actor, payload: str) -> None:
+    path, arguments = decode_payload(payload)
+    click = replace(actor.make_request(""), source=RequestSource.CLICK, path=path, arguments=arguments)
+    await actor.submit_request(click)
+
+
+def load_saved_database(database: Database) -> None:
+    """Give an empty database the schema and the rows of 0.4.0, without using today's models."""
+    tables = json.loads((SAVED_DATA / "database.json").read_bytes())
+    _, (version,) = tables.pop("alembic_version")
+    with database.begin_schema_change() as connection:
+        command.upgrade(make_alembic_config(connection), version)
+        for table, _ in sa.inspect(connection).get_sorted_table_and_fkc_names():
+            if table and table in tables:
+                insert_rows(connection, table, *tables[table])
+
+
+def insert_rows(connection: sa.Connection, table: str, columns: list[str], *rows: list[Any]) -> None:
+    """Insert values as SQLite stored them. PostgreSQL reads each text as the type of its column."""
+    is_sqlite = connection.dialect.name == "sqlite"
+    names = ", ".join(f'"{column}"' for column in columns)
+    marks = ", ".join(["?" if is_sqlite else "%s"] * len(columns))
+    values = [tuple(value if is_sqlite or value is None else str(value) for value in row) for row in rows]
+    connection.exec_driver_sql(f'INSERT INTO "{table}" ({names}) VALUES ({marks})', values)
+    if not is_sqlite and "id" in columns and isinstance(rows[0][columns.index("id")], int):
+        sequence = f"""pg_get_serial_sequence('"{table}"', 'id')"""
+        connection.exec_driver_sql(f'SELECT setval({sequence}, max(id)) FROM "{table}"')
