@@ -227,7 +227,7 @@ CASES = {
         ),
         slack="section: Closes <!date^1796731200^{date_long}, {time}|Tue 8 Dec, 12:00 UTC>,"
         " until <!date^1796731200^{date_long}, {time}|Tue 8 Dec, 12:00 UTC>."
-        " Tuesday 8 December, on Tuesday 8 December.",
+        " <!date^1796724000^{date_long}|Tue 8 Dec>, on <!date^1796724000^{date_long}|Tue 8 Dec>.",
         discord="text: Closes <t:1796731200:F>, until <t:1796731200:F>. Tue 8 Dec, on Tue 8 Dec.",
         console="Closes Tue 8 Dec, 12:00, until Tue 8 Dec, 12:00. Tue 8 Dec, on Tue 8 Dec.",
     ),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 from typing import Any
+from zoneinfo import ZoneInfo
 
 import pytest
 
@@ -188,8 +189,8 @@ def test_link_buttons_are_kept_only_for_slack_messages() -> None:
 
 
 @pytest.mark.parametrize("zone", ["Pacific/Niue", "Pacific/Honolulu", "Pacific/Auckland", "Pacific/Kiritimati"])
-def test_day_without_a_time_is_the_same_for_every_reader(zone: str) -> None:
+def test_day_is_written_by_slack_and_is_the_same_in_the_readers_zone(zone: str) -> None:
     day = ShortDay(datetime(2026, 12, 8, 20, 59, tzinfo=UTC), "Africa/Nairobi")
-    locale = UserLocale("en", zone, now=datetime(2026, 12, 1, tzinfo=UTC))
-    assert format_mrkdwn(Text("{day}", day=day), locale) == "Tuesday 8 December"
-    assert format_mrkdwn(Text("{day}", day=day), UserLocale("en", zone)) == "Tuesday 8 December 2026"
+    _, timestamp, style = format_mrkdwn(Text("{day}", day=day), UserLocale("en", zone)).split("^")
+    assert style.startswith("{date_long}|")
+    assert datetime.fromtimestamp(int(timestamp), ZoneInfo(zone)).day == 8
