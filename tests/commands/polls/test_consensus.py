@@ -50,6 +50,7 @@ async def test_silence_agrees_but_is_no_vote(world: World) -> None:
     result = await read_result(ana)
 
     assert "Passed without objection. 1 agreed; 1 otherwise took part; 3 were notified and silent." in result
+    assert "of 5 responded" not in result
     assert "Nobody in private sector and civil society responded." in result
     assert await is_decided(ana)
 
