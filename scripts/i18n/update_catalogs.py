@@ -19,13 +19,13 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from functools import cache
-from importlib.metadata import version
 from pathlib import Path
 
 from babel.messages.catalog import Catalog, Message
 from babel.messages.pofile import generate_po, read_po
 from jinja2 import Environment, nodes
 
+from bot import __version__
 from bot.framework.signature import get_signature
 from bot.i18n.catalog import LOCALES_DIR, PO_FILE, find_base_message_key, list_languages, make_message_key
 from bot.rendering.formatter import has_same_placeholders
@@ -56,7 +56,7 @@ def make_catalog(language: str | None = None) -> Catalog:
     return Catalog(
         locale=language,
         project="Convenor",
-        version=version("convenor"),
+        version=__version__,
         header_comment="# The messages of Convenor, under the same licence. See docs/development/translating.md.",
         fuzzy=False,
     )
