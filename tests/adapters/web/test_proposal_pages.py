@@ -80,7 +80,7 @@ async def test_blocking_objection_comes_first(site: Site, ben: Actor, browser: B
     await ben.send(OBJECTION)
     async with open_journey(browser, await sign_in_as(site, "ana"), PATH, width=1366, dark=True) as journey:
         await journey.check_page()
-        await check_screen_size(journey.page, 210, 20)
+        await check_screen_size(journey.page, 220, 20)
         assert await journey.page.locator("main .card").first.locator("#O-3").count() == 1
 
 

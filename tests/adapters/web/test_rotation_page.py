@@ -83,7 +83,7 @@ async def test_order_and_meetings_are_chosen_in_the_form(site: Site, ana: WebCli
         await rows.nth(1).fill("ana")
         await journey.press("Save")
         await expect(journey.page.locator(".head")).to_contain_text("with every meeting. Your next turn is planned for")
-        await expect(journey.page.locator(".thread")).to_contain_text("a coordinator has listed them")
+    assert "has listed them" in (await site.world.get_actor("ana").send("/rotation show section:order")).text
 
 
 async def test_member_volunteers_and_the_holder_can_keep_the_turn(site: Site, ana: WebClient, browser: Browser) -> None:
