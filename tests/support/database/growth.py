@@ -136,14 +136,14 @@ async def _simulate_week(world: World) -> None:
         await voter.send("/vote P-5 yes")
     await ben.send("/action done A-1")
     await world.get_actor("eve").send("/join government")
+    await world.get_actor("eve").send('/comment P-1 "Nobody answers this"')
     await world.get_actor("eve").send("/member leave confirmed:yes")
     await ana.send(f'/call "Our text" asks:comments {soon}')
     await ben.send('/comment P-6 "Too long"')
     await dan.send('/comment P-1 "Nobody replies to this"')
-    await world.get_actor("eve").send('/comment P-1 "Nobody answers this"')
     await world.advance(days=3)
-    await ana.send('/objection respond O-2 "Cut" unchanged')
-    await ben.send("/objection resolve O-2")
+    await ana.send('/objection respond O-3 "Cut" unchanged')
+    await ben.send("/objection resolve O-3")
     await world.advance(days=4)
 
 
@@ -160,7 +160,7 @@ async def _measure_daily_commands(path: Path, now: datetime) -> StepCounts:
             ("inbox of a facilitator", "ben", "/inbox", "/inbox"),
             ("inbox of a coordinator", "ana", "/inbox", "/inbox"),
             ("vote", "dan", "/vote P-7 yes", "/vote P-7 no"),
-            ("vote on parts", "dan", "/vote P-9 yes", "/vote P-9 no"),
+            ("vote with a threshold", "dan", "/vote P-9 yes", "/vote P-9 no"),
         ):
             await world.get_actor(actor_name).send(first)
             start_count = count()
