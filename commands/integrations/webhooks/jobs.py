@@ -48,13 +48,13 @@ def enqueue_decision_events(ctx: Context, subject: str) -> None:
 
 
 def check_webhook_delivery(ctx: Context, key: str) -> None:
-    """Notify the coordinators if a webhook keeps failing, or check again later while events are undelivered."""
+    """Notify the coordinators if a webhook keeps failing, and check again later while delivery is being retried."""
     webhook = webhooks.find_by_key(ctx.tx, key)
     if webhook is None:
         return
     backlog = webhooks.get_backlog(ctx.tx, webhook.outbox_address)
     if backlog.is_failing:
         delivery_log.schedule_coordinator_notification_planning(ctx.tx, webhook.group_id, ctx.now)
-    elif backlog.undelivered_count:
+    if backlog.undelivered_count and not backlog.failure:
         services.CHECK_DELIVERY_JOB.cancel(ctx.tx, webhook.key)
         services.schedule_delivery_check(ctx, webhook)

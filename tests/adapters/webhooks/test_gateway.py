@@ -114,7 +114,7 @@ async def test_failed_delivery_is_retried_with_same_id_and_reported(
     assert "keep failing" not in (await ben.send("/inbox")).text
     await webhook_site.world.advance(days=2)
     assert "Convenor will keep retrying" in (await ana.send("/webhook")).text
-    await webhook_site.world.advance(days=1)
+    assert any("stopped retrying" in text for text in (await webhook_site.world.advance(days=1)).list_dms("ana"))
     assert len(receiver.received) == 12, "and no redirect was followed"
     assert "Convenor has stopped retrying: HTTP 307" in (await ana.send("/inbox")).text
     receiver.status = 200
