@@ -12,6 +12,12 @@ from tests.support.database.growth import measure_by_age, measure_by_size
 MAX_COST_RATIO = 1.2
 
 
+@pytest.fixture(autouse=True)
+def without_wake_up_check(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Its steps would be counted, and the copied groups were never planned."""
+    monkeypatch.delenv("CONVENOR_CHECK_WAKE_UPS", raising=False)
+
+
 async def test_cost_does_not_grow_with_other_groups_and_old_cards(tmp_path: Path) -> None:
     few, many = await measure_by_size(tmp_path)
     ratios = {name: many[name] / few[name] for name in few}
@@ -19,8 +25,7 @@ async def test_cost_does_not_grow_with_other_groups_and_old_cards(tmp_path: Path
 
 
 @pytest.mark.slow
-async def test_cost_does_not_grow_with_five_years_of_history(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.delenv("CONVENOR_CHECK_WAKE_UPS", raising=False)  # Its steps would be counted.
+async def test_cost_does_not_grow_with_five_years_of_history(tmp_path: Path) -> None:
     young, old = await measure_by_age(tmp_path)
     ratios = {name: old[name] / young[name] for name in young}
     assert ratios.pop("card of a meeting") <= 3, "it looks through old topics for those that were not reached"
