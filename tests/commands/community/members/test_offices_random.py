@@ -484,7 +484,7 @@ class AttackHistory:
             person not in self.state.memberships
             or Office.from_member(self.state.memberships[person]) != Office.from_member(previous)
             for person, previous in before.memberships.items()
-            if previous.name != actor
+            if previous.name.partition(" ")[0] != actor  # Somebody whose name is taken also gets a number.
         )
         if actor and any(is_affected):
             privileged = self.world.app.engine.registry.audit.privileged_acts
