@@ -8,6 +8,8 @@ and then its rows. On Tuesday 1 December 2026, the group Harmattan has:
 - two action items that are due on Friday, one for Ben and one for Cleo;
 - a reminder for Ana on Thursday, and a digest for the channel on Friday;
 - Kaja, who has been invited by email, and the card of P-3, which is still in the outbox.
+
+`notifications.json` has Kaja's cookie, and the links of three later emails. She had accepted, and been given A-1.
 """
 
 from __future__ import annotations
@@ -29,7 +31,8 @@ from storage.db.database import MIGRATIONS_DIR, Database
 from storage.services.migrate import make_alembic_config, migrate_database
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor
-from tests.support.web.site import open_site
+from tests.support.scenarios.web_sessions import NEEDS_SESSION, sign_in
+from tests.support.web.site import WebPage, open_site
 
 SAVED_DATA = Path(__file__).parents[1] / "data/0.4.0"
 RELEASED_MIGRATIONS = {"0016_create_the_schema.py": "2e839807dc67c728801cf79dd838a38d45a95fbb89bcc91b73310aceac73f0d1"}
@@ -73,6 +76,35 @@ async def test_work_that_began_in_0_4_0_continues(empty_database_url: str) -> No
         assert "Write the agenda" in "\n".join(week.list_dms("cleo"))
         assert "Book the room" not in "\n".join(week.list_dms("ben"))
         await assert_verified(world)
+
+
+async def test_notifications_of_0_4_0_answer_their_items_and_sign_nobody_in(empty_database_url: str) -> None:
+    sent = json.loads((SAVED_DATA / "sent.json").read_bytes())
+    emails = json.loads((SAVED_DATA / "notifications.json").read_bytes())
+    now = datetime.fromisoformat(sent["saved_at"])
+    database = Database(empty_database_url)
+    load_saved_database(database)
+    migrate_database(database, now)
+
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
+        await sign_in(site, sent["email_link"])
+        await site.world.get_actor("ana").send("/action assign A-1 Kaja")
+        browser = site.make_client()
+
+        async def open_link(email: str, label: str) -> WebPage:
+            await site.world.advance_to(datetime.fromisoformat(emails[email]["sent_at"]))
+            return await browser.get(emails[email]["links"][label])
+
+        assert (await browser.click("Accra", await open_link("daily_message", "Read and vote"))).toast
+        assert (await browser.click("Confirm: Mark as done", await open_link("daily_message", "Mark as done"))).toast
+        assert (await browser.click("Agree", await open_link("digest", "Read and respond"))).toast
+        assert NEEDS_SESSION in (await open_link("digest", "Open the full digest")).visible_text
+        result = (await open_link("result", "Put to a vote")).visible_text
+        assert "Publish the report?" in result
+        assert NEEDS_SESSION in result
+        await browser.click("Stop all emails", await open_link("result", "Unsubscribe"))
+        assert not browser.http.cookie_jar
+        assert (await browser.get("/inbox", Cookie=f"convenor={emails['session_cookie']}")).status == 403
 
 
 async def click_button(actor: Actor, payload: str) -> None:

@@ -73,6 +73,8 @@ class HtmlRenderer:
     """Tells whether a button without a URL only opens something, and is therefore styled as a link."""
     resolve_command: Callable[[str], Button | LazyText | None] = _keep_as_code
     """Returns the button or label that replaces text to be typed in a chat, or None to show it as code."""
+    offers_to_keep_session: bool = False
+    """Whether its forms sign in, and therefore have the box **Keep me signed in**."""
 
     @property
     def markup(self) -> PageMarkup:

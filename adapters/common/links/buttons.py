@@ -1,7 +1,7 @@
 """Links for the buttons of an email.
 
-They all share the email's one personal link, so that using any of them leaves a forwarded email without an unused
-link. The query names the button, and is signed, so that the link opens only what the email offered.
+They all share the email's one token. The query names the button, and is signed, so that a link opens only what the
+email offered.
 """
 
 from __future__ import annotations

@@ -133,7 +133,7 @@ SubmissionDep = Annotated[FormSubmission, Depends(make_csrf_check(_render_refusa
 async def submit_command(site: SiteDep, http_request: fastapi.Request, submission: SubmissionDep) -> fastapi.Response:
     """Execute a button click or form submission from any page.
 
-    An unknown visitor is first emailed a confirmation link. A navigation button signs the user in and redirects.
+    An unknown visitor is first emailed a confirmation link. **Sign in** uses a requested link, or asks for one.
     """
     claims = submission.page_claims
     try:

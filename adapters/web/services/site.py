@@ -6,7 +6,6 @@ from datetime import timedelta
 from typing import Any, Final
 
 from adapters.common.links.group_creation import GroupCreationPolicy
-from adapters.common.links.scope import LinkScopeGuard
 from adapters.common.links.sessions import SessionCookies
 from adapters.common.links.signing import LinkSigner
 from adapters.common.rate_limits import SlidingWindowRateLimiter
@@ -43,7 +42,6 @@ class WebSite:
         self.layout = layout
         self.creation_policy = GroupCreationPolicy(settings.start)
         self.sessions = SessionCookies(links, self.engine.store, self.vault, services.clock)
-        self.scope = LinkScopeGuard(services)
         self.link_buttons = ButtonUrlResolver(self.engine)
         self.sign_in = SignInService(services, links, self.sessions, email, layout, settings.oidc_provider)
         self.responses = ResponseRenderer(self.engine, links, layout)

@@ -38,6 +38,8 @@ class CommandLabelResolver(Generic[T]):
     engine: Engine[T]
     current_command_path: str = ""
     """The command that the page is about, whose parameters are searched first."""
+    has_buttons: bool = True
+    """Whether the reader can run commands. If not, they are only named."""
 
     def resolve(self, line: str) -> Button | LazyText | None:
         """Return a button for a command, a label for a `name:value` argument, or None for other text.
@@ -53,7 +55,7 @@ class CommandLabelResolver(Generic[T]):
         param = self._find_param(token.name) if token.name and not others else None
         return None if param is None else _format_argument(param, token.value)
 
-    def _resolve_command(self, line: str) -> Button | None:
+    def _resolve_command(self, line: str) -> Button | LazyText | None:
         request = Request("", SystemActor.PUBLIC, ChannelRef("", "", ""), RequestSource.LINE, line=line)
         try:
             parsed = self.engine.parser.parse(request)
@@ -65,7 +67,7 @@ class CommandLabelResolver(Generic[T]):
             if is_command_open_to_visitors(parsed.signature)
             else command.title or command.description
         )
-        return Button(title, command.path, tuple(parsed.raw_arguments.items()))
+        return Button(title, command.path, tuple(parsed.raw_arguments.items())) if self.has_buttons else title
 
     def _find_param(self, name: str) -> Param | None:
         signatures = self.engine.signatures

@@ -294,7 +294,7 @@ def render_unsubscribed(blocks: Sequence[Block]) -> Reply:
 
 
 def render_leaked_email_warning() -> Reply:
-    """Render the warning that a personal email reached a mailing list, with a new link."""
+    """Render the warning that a personal email reached a mailing list."""
     message = join_lines(
         Text("An email intended only for you has been sent to a mailing list, where others can read it."),
         Text(
@@ -303,7 +303,7 @@ def render_leaked_email_warning() -> Reply:
         ),
         Text("Please check that your votes are correct."),
     )
-    return Reply.from_parts(Heading(Text("Your new sign-in link")), message, _INBOX_BUTTON)
+    return Reply.from_parts(Heading(Text("Your links have been revoked")), message, _INBOX_BUTTON)
 
 
 def _make_excerpt(text: str) -> str:

@@ -59,7 +59,7 @@ async def test_answer_link_preselects_but_never_votes(site: Site, options: str, 
     amina = site.make_client()
     assert "Confirm:" not in (await amina.get(f"{get_email_link(email)}?choice=unknown")).text
     ballot = await amina.get(links[answer])
-    assert "You are Amina Diallo" in ballot.visible_text
+    assert "Answering for Amina Diallo" in ballot.visible_text
     if answer == "Object":
         page = await amina.click("Post objection", ballot, **{"f-text": "It is too far."})
     else:

@@ -25,10 +25,10 @@ from tests.support.harness import Actor
 from tests.support.scenarios.invitations import KAJA, collect_emails, open_draft_poll, send_invitations
 from tests.support.scenarios.mailing_lists import add_mailing_list
 from tests.support.scenarios.web_members import create_web_group
+from tests.support.scenarios.web_sessions import NEEDS_SESSION
 from tests.support.web.site import Site, WebPage, get_email_link, get_email_text, open_site
 
 KAJA_SENDER = f"Kaja Petersen <{KAJA}>"
-LINK_USED = "This link has already been used"
 
 
 @pytest.fixture
@@ -93,13 +93,13 @@ async def test_invitation_leaked_to_the_list_is_revoked(mailbox: ReplyMailbox) -
     await mailbox.send_email(mailbox.make_reply(invitation, "Which May?", To=LIST_ADDRESS), LIST_ADDRESS)
     await mailbox.wait_for_mailbox()
     notice = (await collect_emails(mailbox.site))[KAJA]
-    assert notice["Subject"] == "Your new sign-in link"
+    assert notice["Subject"] == "Your links have been revoked"
     archived = mailing_list.archive[-1]
     await mailbox.send_reply(invitation, "yes", Subject="Forged", In_Reply_To=archived["In-Reply-To"])
     await mailbox.wait_for_mailbox("Forged")
     assert "This link has expired" in (await mailbox.site.make_client().get(get_email_link(invitation))).visible_text
     assert "Turnout: 0 of 3" in (await ana.send_dm("/poll P-1")).text
-    assert "Meet in May?" in (await mailbox.site.make_client().get(get_email_link(notice))).visible_text
+    assert NEEDS_SESSION in (await mailbox.site.make_client().get(get_email_link(notice))).visible_text
 
 
 # Links
@@ -112,7 +112,7 @@ def forge_click(page: WebPage, path: str) -> dict[str, str]:
     return {"once": match[1], "press": encode_payload(path, (("group", "1"), ("confirmed", "yes")))}
 
 
-async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
+async def test_link_gives_access_only_to_its_poll(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
     link = get_email_link((await send_invitations(site, ana))[1][KAJA])
@@ -120,27 +120,26 @@ async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
     kaja, other = site.make_client(), site.make_client()
     early = await other.get(link)
     assert "Your vote: Yes" in (await kaja.click("Yes", await kaja.get(link))).visible_text
-    assert "Who pays?" in (await kaja.get("/inbox")).visible_text, "the first form signs her in"
     site.mail_server.take_emails()
 
     for page in (early, await other.get(link), await other.get(f"{link}/no")):
         for button in ("inbox", "privacy erase", "account link", "poll list"):
-            assert LINK_USED in (await other.post("/do", forge_click(page, button), expect="refusal")).visible_text, (
-                button
-            )
+            assert (
+                NEEDS_SESSION in (await other.post("/do", forge_click(page, button), expect="refusal")).visible_text
+            ), button
         form = {
             "once": forge_click(page, "inbox")["once"],
             "path": "poll vote",
             "f-poll": "P-2",
             "f-choice": "yes",
         }
-        assert LINK_USED in (await other.post("/do", form, expect="refusal")).visible_text
+        assert NEEDS_SESSION in (await other.post("/do", form, expect="refusal")).visible_text
         assert (await other.post("/in", {"once": form["once"], "do": "keep"}, expect="refusal")).status == 403
     changed = await other.click("No", await other.get(link))
     assert "Your vote: No" in changed.visible_text
     reason_form = await other.click("Add reason", changed)
     assert (
-        LINK_USED
+        NEEDS_SESSION
         in (
             await other.click("Save", reason_form, **{"f-reason": "No.", "f-poll": "P-2"}, expect="refusal")
         ).visible_text
@@ -169,7 +168,7 @@ async def test_used_link_can_object_to_its_own_poll(site: Site) -> None:
 
 
 async def test_daily_email_links_are_limited_in_scope(site: Site) -> None:
-    """Once used, the inbox link shows only the items in that email. The unsubscribe link can only unsubscribe."""
+    """Each link shows only its own item. The unsubscribe link can only unsubscribe."""
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
     kaja, other = site.make_client(), site.make_client()
@@ -178,15 +177,11 @@ async def test_daily_email_links_are_limited_in_scope(site: Site) -> None:
         await ana.send(f'/poll open "{question}" closes:"in 5 days"')
     daily = (await collect_emails(site, days=1))[KAJA]
     stop = await other.get(get_email_text(daily).split()[-1])
-    assert LINK_USED in (await other.post("/do", forge_click(stop, "inbox"), expect="refusal")).visible_text
+    assert NEEDS_SESSION in (await other.post("/do", forge_click(stop, "inbox"), expect="refusal")).visible_text
     await kaja.click("Yes", await kaja.get(get_email_link(daily)))
     await ana.send('/poll open "Dismiss the chair?" closes:"in 5 days"')
     assert "Dismiss" not in (await other.get(get_email_link(daily))).text
     inbox_link = get_email_link(daily).partition("?")[0]  # Anybody can remove the part that selects an item.
-    page = await other.get(inbox_link)
-    assert ("Meet in May?" in page.visible_text, "Dismiss" in page.visible_text) == (True, False)
-    ballot = await other.click("Read and vote", page)
-    assert "Your vote: Yes" in (await other.click("Yes", ballot)).visible_text
-    assert LINK_USED in (await other.get(inbox_link)).visible_text
+    assert NEEDS_SESSION in (await other.get(inbox_link)).visible_text
     assert (await other.click("Stop all emails", stop)).status == 200
     assert not other.http.cookie_jar

@@ -102,6 +102,7 @@ async def test_declining_removes_invitee_and_blocks_reinvitation(site: Site) -> 
         emails[HLA]["List-Unsubscribe"].strip("<>"), {"List-Unsubscribe": "One-Click"}
     )
     assert response.status == 200
+    assert [email["Subject"] for email in site.mail_server.take_emails()] == ["Invitation declined"] * 2
     assert "1 member" in (await ana.send("/member list")).text
     again = await ana.send(f"/member import {MEMBER_LIST}", expect="refusal")
     assert "Kaja Petersen has declined an invitation to this group." in again.text

@@ -63,9 +63,10 @@ async def test_confirmation_link_posts_automatically_only_in_authors_browser(sit
     assert [cookie["max-age"] for cookie in zoe.http.cookie_jar] == ["3600"], "the browser is known for an hour"
     assert "Comment posted" not in (await neighbour.get(link, "GET", **{"Sec-Fetch-Dest": "document"})).visible_text
     assert "Comment posted" in (await zoe.get(link)).visible_text
+    await site.world.get_actor("ana").send('/poll cancel P-1 "Too early" confirmed:yes')
     for days, error in (
-        (20, r"This poll is no longer open"),
-        (20, "This link has expired"),
+        (0, "This poll has been cancelled"),
+        (2, "This link has expired"),
     ):
         await site.world.advance(days=days)
         text = (await neighbour.get(late)).visible_text

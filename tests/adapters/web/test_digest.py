@@ -49,10 +49,10 @@ async def test_subscriber_gets_one_email_that_links_to_the_issue(site: Site, ami
     (email,) = (email for email in site.mail_server.take_emails() if "Open the full digest" in get_email_text(email))
     assert email["Subject"].startswith("Your week in Harmattan")
     text = get_email_text(email)
-    (link,) = re.findall(r"http\S+/in/\S+&issue=1#[0-9a-f-]+", text)
+    (link,) = re.findall(r"http\S+/digest\?issue=1#[0-9a-f-]+", text)
     assert parse_checkpoint(link)
     path = link.removeprefix(site.url).partition("#")[0]
-    for client in (site.make_client(), amina):
-        page = await client.get(path)
-        assert "Issued" in page.visible_text
-        assert "Book the room" in page.visible_text
+    page = await amina.get(path)
+    assert "Issued" in page.visible_text
+    assert "Book the room" in page.visible_text
+    assert "Book the room" not in (await site.make_client().get(path)).visible_text

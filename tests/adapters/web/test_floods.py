@@ -156,13 +156,12 @@ async def test_members_are_limited_as_persons_and_visitors_by_address(
     amina = site.make_client()
     assert (await amina.get("/static/app.css")).status == 200
     assert "Your vote: Yes" in (await amina.click("Yes", await amina.get(link))).visible_text
-    assert (await amina.get("/inbox")).status == 200
 
 
 async def test_sign_in_is_limited_by_recipient_and_by_address(
     pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("adapters.web.services.sign_in.MAX_HOURLY_SIGN_INS_PER_ADDRESS", 4)
+    monkeypatch.setattr("adapters.web.services.sign_in.MAX_HOURLY_SIGN_INS_PER_ADDRESS", 11)
     async with open_site(pooled_database_url, CONVENOR_TRUSTED_PROXY="127.0.0.1") as site:
         client = site.make_client()
 
@@ -172,7 +171,7 @@ async def test_sign_in_is_limited_by_recipient_and_by_address(
             assert page.status == 200 or page.headers["Retry-After"] == "3600"
             return page.status
 
-        assert [await request_link(name, "203.0.113.7") for name in "aaaabc"] == [200, 200, 200, 429, 200, 429]
+        assert [await request_link(name, "203.0.113.7") for name in "a" * 11 + "bc"] == [200] * 10 + [429, 200, 429]
         assert [await request_link(name, "203.0.113.8") for name in "ac"] == [429, 200]
 
 

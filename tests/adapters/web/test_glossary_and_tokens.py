@@ -22,7 +22,7 @@ async def test_glossary_and_tokens_work_on_the_web(site: Site) -> None:
         await ana.send(line)
     _, emails = await send_invitations(site, ana, f"Kaja Petersen <{KAJA}>, government")
     kaja = site.make_client()
-    await kaja.click("Yes", await kaja.get(get_email_link(emails[KAJA])))
+    await kaja.click("Accept invitation", await kaja.get(get_email_link(emails[KAJA])))
     assert "Policy development" in (await kaja.click("Glossary", await kaja.get("/harmattan"))).visible_text
     kaja = await sign_in(site, await request_link(site, KAJA))
     page = await kaja.click("New API token", await kaja.get("/account"))

@@ -12,6 +12,7 @@ from adapters.common.links.group_creation import make_create_first_group_url
 from bot.domain.schemas import PAGE_SIZE
 from tests.support.scenarios.email_group import GROUP_PATH, EmailGroup, submit_web_form
 from tests.support.scenarios.web_members import add_web_member, create_web_group
+from tests.support.scenarios.web_sessions import sign_in
 from tests.support.web.site import Site, WebClient, WebPage, get_email_link
 
 PUBLIC_PATHS = ("", "/rotation", "/rules", "/rules?preset=gnso-council")
@@ -105,7 +106,7 @@ async def test_observer_cannot_read_statements_of_interest(site: Site, amina: We
 
 
 async def test_only_coordinators_see_the_address_of_an_invitation(site: Site, email_group: EmailGroup) -> None:
-    luz = site.make_client()
+    luz = await sign_in(site, email_group.invitations["luz"])
     await luz.click("Agree", await luz.get(email_group.invitations["luz"]))
     link = re.search(r'href="([^"]+)"><span[^\n]*Femi', (await luz.get(f"{GROUP_PATH}/members")).text)
     assert link is not None
@@ -226,7 +227,7 @@ async def test_founder_is_not_offered_default_groups_that_were_replaced(
 
 async def test_states_are_shown_only_to_coordinators_and_to_the_member(site: Site, email_group: EmailGroup) -> None:
     hana = email_group.hana
-    luz = site.make_client()
+    luz = await sign_in(site, email_group.invitations["luz"])
     await luz.click("Agree", await luz.get(email_group.invitations["luz"]))
     site.mail_server.rejected_addresses.add("femi@example.org")
     await email_group.create_entity("Vote", "Post poll", question="Meet in March?")

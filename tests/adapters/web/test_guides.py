@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from urllib.parse import urldefrag, urljoin
 
-from adapters.common.links.claims import LinkClaims
 from adapters.web.routes.guides import (
     API_GUIDE_URL_PATH,
     HANDOVER_GUIDE_URL_PATH,
@@ -13,6 +12,7 @@ from adapters.web.routes.guides import (
 )
 from adapters.web.views.guides import DOCS_DIR, get_table_of_contents, index_files
 from tests.support.scenarios.email_updates import EmailUpdatesGroup
+from tests.support.scenarios.web_sessions import request_link, sign_in
 from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
 from tests.support.web.site import Site
 
@@ -60,9 +60,8 @@ async def test_guides_are_accessible_on_a_phone(site: Site, browser: Browser) ->
 async def test_every_browser_path_in_the_guides_works(site: Site) -> None:
     """Click the bold labels of each instruction in order."""
     await (six := EmailUpdatesGroup(site)).create()
-    ana = site.make_client()
+    ana = await sign_in(site, await request_link(site, "ana@coast.example"))
     text = "".join(guide.read_text("utf-8") for guide in sorted(DOCS_DIR.glob("how-to/*.md")))
-    await ana.click("Settings", await ana.get(site.platform.links.make_personal_url(LinkClaims("ana"))))
     instructions = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
     assert len(instructions) >= 7
     # Public comment needs a public page, which opens after 48 hours.

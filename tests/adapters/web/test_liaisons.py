@@ -30,7 +30,7 @@ async def test_referred_request_has_same_history_in_all_three_groups(site: Site)
     await ana.send(f"/member import Kaja Petersen <{KAJA}>")
     await ana.click("Send invitations")
     await world.advance(minutes=1)
-    await kaja.click("Correct my details", await kaja.get(get_email_link(find_email_to_kaja(site, "Council"))))
+    await kaja.click("Accept invitation", await kaja.get(get_email_link(find_email_to_kaja(site, "Council"))))
     assert "Welcome to Advisers" in await submit_start_form(site, kaja, **{"f-name": "Advisers", "f-rules": "consent"})
     application = await kaja.click(
         "Send request", await kaja.get("/advisers/ask/subgroup.apply"), **{"f-parent": "Council"}

@@ -49,14 +49,13 @@ async def test_inbox_and_digest_name_a_proposal_once_and_keep_each_request(world
     assert (await ana.send("/digest")).text.count("Meet monthly?") == 1, "it is not listed again as blocked"
 
 
-async def test_vote_leads_to_the_next_request_unless_its_link_is_restricted(site: Site) -> None:
+async def test_vote_leads_to_the_next_request_only_in_a_session(site: Site) -> None:
     await create_web_group(site)
     amina = await add_web_member(site)
     link = await open_emailed_poll(site)
     await open_emailed_poll(site, "Rent the hall?")
 
-    owner = site.make_client()
-    assert "Next: Rent the hall?" in (await owner.click("Yes", await owner.get(link))).visible_text
+    assert "Next: Rent the hall?" in (await amina.click("Yes", await amina.get(link))).visible_text
     stranger = site.make_client()
     forwarded = await stranger.click("No", await stranger.get(link))
     assert forwarded.toast

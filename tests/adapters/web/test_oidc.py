@@ -129,7 +129,7 @@ async def test_reissued_address_does_not_inherit_the_account(sso_site: Site) -> 
     # The owner can choose another identity after signing in by email.
     await client.click("Email me a link", await client.get("/in"), mail=AMINA_EMAIL)
     (email,) = sso_site.mail_server.take_emails()
-    await client.click("Account", await client.get(get_email_link(email)))
+    await client.click("Continue", await client.get(get_email_link(email)))
     assert await can_sign_in(client, "successor")
     assert not await can_sign_in(sso_site.make_client(), "amina")
 
@@ -147,7 +147,7 @@ async def test_session_revoked_during_sign_in_cannot_replace_the_identity(
     thief = sso_site.make_client()
     await thief.click("Email me a link", await thief.get("/in"), mail=AMINA_EMAIL)
     (email,) = sso_site.mail_server.take_emails()
-    await thief.click("Account", await thief.get(get_email_link(email)))
+    await thief.click("Continue", await thief.get(get_email_link(email)))
     callback = await authorize_at_provider(thief, "successor")
     loop = asyncio.get_running_loop()
     sign = jwt.encode  # The provider calls this in its own thread, while the callback waits for the token.

@@ -18,6 +18,7 @@ from tests.support.scenarios.web_members import (
     open_emailed_poll,
     read_poll_result,
 )
+from tests.support.scenarios.web_sessions import request_link
 from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
 from tests.support.web.site import Site, get_email_link, get_email_text
 
@@ -52,6 +53,8 @@ async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site
         await site.run_pending()
         assert all("If this was you" in get_email_text(email) for email in site.mail_server.take_emails())
 
+        await first.goto(await request_link(site, str(letters[0]["To"])))
+        await _click_button(first, "Continue")
         await first.goto(f"{site.url}/account")
         await _click_button(first, "Sign out on this device")
         for _ in range(3):

@@ -6,7 +6,7 @@ import re
 
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.web.site import Site, get_email_text
+from tests.support.web.site import Site, get_email_link, get_email_text
 
 
 async def test_public_reports_omit_private_period_and_individual_votes(site: Site) -> None:
@@ -91,4 +91,7 @@ async def test_first_weekly_email_of_year_links_to_annual_report(site: Site) -> 
     (email,) = (email for email in site.mail_server.take_emails() if "View 2026 report" in get_email_text(email))
     link = re.search(r"http\S+", get_email_text(email).partition("View 2026 report")[2])
     assert link is not None
-    assert "Decisions 0" in (await site.make_client().get(link[0])).visible_text, "the link is her own"
+    amina = site.make_client()
+    await amina.click("Email me a link", await amina.get(link[0]))  # A report shows the whole group.
+    (requested,) = site.mail_server.take_emails()
+    assert "Decisions 0" in (await amina.click("Continue", await amina.get(get_email_link(requested)))).visible_text

@@ -11,7 +11,12 @@ from tests.support.scenarios.invitations import KAJA, collect_emails, open_draft
 from tests.support.scenarios.linked_accounts import request_link_code
 from tests.support.scenarios.recipients import LIST, add_recipients
 from tests.support.scenarios.web_members import create_web_group
-from tests.support.scenarios.web_sessions import THIEF, change_address, revert_address_change, sign_in
+from tests.support.scenarios.web_sessions import (
+    THIEF,
+    change_address,
+    revert_address_change,
+    sign_in,
+)
 from tests.support.web.api_client import create_api_client
 from tests.support.web.site import get_email_link, open_site
 from tests.support.web.webhook_receiver import WebhookReceiver
@@ -55,7 +60,9 @@ async def test_restore_does_not_revive_revoked_access(tmp_path: Path, receiver: 
             "Your previous email address has been restored"
             in (await revert_address_change(site, revert_link)).visible_text
         )
-        kaja = await sign_in(site, get_email_link((await collect_emails(site))[KAJA]))
+        await site.world.advance(minutes=1)
+        (email,) = (email for email in site.mail_server.take_emails() if "sign-in link" in email["Subject"])
+        kaja = await sign_in(site, get_email_link(email))
         assert (await kaja.get("/inbox")).status == 200
 
         assert (await ana.send("/inbox")).text.count(

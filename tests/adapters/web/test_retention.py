@@ -107,7 +107,7 @@ async def test_erasure_waits_until_warning_is_delivered(retention_site: Site) ->
     assert (email["Subject"], WARNING in get_email_text(email)) == ("Your data will be erased", True)
     browser = retention_site.make_client()
     kept = await browser.click("Keep my data", await browser.get(get_email_link(email)))
-    assert kept.toast == "Your data will be kept"
+    assert "Your data will be kept" in kept.visible_text
     await world.advance(days=40)
     assert await is_in_audit_log(world, "Kaja")
     await world.advance(days=25)

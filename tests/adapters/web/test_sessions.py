@@ -33,6 +33,7 @@ from tests.support.scenarios.offices import (
 )
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.scenarios.web_sessions import (
+    NEEDS_SESSION,
     THIEF,
     change_address,
     request_link,
@@ -44,7 +45,7 @@ from tests.support.web.api_client import ApiClient
 from tests.support.web.site import Site, WebClient, get_email_link, get_email_text, open_site
 from tests.support.web.site_snapshot import cached_site_setup
 
-NEEDS_SIGN_IN = "For security, you must sign in again to do this, because links in"
+NEEDS_SIGN_IN = "For security, you must sign in again to do this"
 FINAL = "cannot be viewed or changed"
 WITHHELD = "A vote has been recorded for you. It is hidden until the poll closes"
 BALLOT_PATHS = ("/harmattan/{}", "/ask/poll.vote?poll={}")
@@ -125,14 +126,15 @@ async def test_coordinator_gets_no_link_for_a_member_without_an_address(site: Si
 
 
 async def test_a_corrected_address_neither_reads_nor_changes_an_earlier_secret_vote(site: Site) -> None:
-    """Kaja votes through an old link, although her mailbox has refused the email about this poll."""
+    """Kaja votes in an old session, although her mailbox has refused the email about this poll."""
     group = await make_group(site)
     ana = group.ana
+    kaja = await sign_in(site, await request_link(site, KAJA))
     await ana.send('/poll cancel P-1 "Too early" confirmed:yes')
     site.mail_server.rejected_addresses.add(KAJA)
     await ana.send('/poll open "Dismiss the editor?" votes:secret closes:"in 20 days"')
     await site.world.advance(days=2)
-    await submit_command(await sign_in(site, group.invitation), "poll vote", poll="P-2", choice="no")
+    await submit_command(kaja, "poll vote", poll="P-2", choice="no")
     await ana.send(f'/member reinvite "Kaja" address:"{THIEF}"')
     mailbox = await sign_in(site, await request_link(site, THIEF))
     assert "Your vote:" not in (await mailbox.get("/harmattan/P-2")).visible_text
@@ -361,7 +363,7 @@ async def test_a_change_of_address_is_final_after_seven_days(site: Site) -> None
 
 async def test_a_previous_address_that_bounces_does_not_stop_emails_to_the_new_one(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
-    await kaja.click("No", await kaja.get(group.invitation))
+    await kaja.click("Accept invitation", await kaja.get(group.invitation))
     site.mail_server.rejected_addresses.add(KAJA)
     await change_address(site, kaja, "kaja@example.net")
     await group.ana.send('/poll open "Tea?" closes:"in 9 days"')
@@ -449,7 +451,7 @@ async def test_session_from_invitation_has_coordinator_permissions(site: Site) -
     assert "Facilitating ben" in (await submit_command(kaja, "member role", who="ben", role="facilitator")).visible_text
 
 
-async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(
+async def test_a_reply_counts_only_until_a_sign_out(
     pooled_database_url: str,
 ) -> None:
     async with open_reply_mailbox(pooled_database_url) as reply_mailbox:
@@ -458,9 +460,8 @@ async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(
         emails = await send_poll_to_invitees(site, ana)
         await reply_mailbox.send_reply(emails[KAJA], "yes")
         assert (await reply_mailbox.wait_for_email())["Subject"] == "Vote recorded: yes"
-        assert (await (await sign_in(site, get_email_link(emails[KAJA]))).get("/inbox")).status == 200
 
-        hla = await sign_in(site, get_email_link(emails[HLA]))
+        hla = await sign_in(site, await request_link(site, HLA))
         await hla.click("Sign out everywhere", await hla.get("/account"))
         await reply_mailbox.send_reply(emails[HLA], "yes")
         assert "The email that you replied to can no longer be used for voting" in get_email_text(
@@ -469,7 +470,7 @@ async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(
         assert "Turnout: 1 of 3" in (await ana.send_dm("/poll P-1")).text
 
 
-async def test_used_link_has_no_facilitator_permissions(site: Site) -> None:
+async def test_link_has_no_facilitator_permissions(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)
     link = get_email_link((await send_invitations(site, ana))[1][HLA])
@@ -483,7 +484,7 @@ async def test_used_link_has_no_facilitator_permissions(site: Site) -> None:
     for path, values in (*attempts, ("decision determine", ()), entered_vote):
         payload = encode_payload(path, (("group", "1"), ("poll", poll), *values))
         refusal = await forwarded.post(action, {**form_data, "press": payload}, expect="refusal")
-        assert "This link has already been used" in refusal.visible_text, path
+        assert NEEDS_SESSION in refusal.visible_text, path
 
 
 # Merging accounts

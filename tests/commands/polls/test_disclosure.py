@@ -13,6 +13,7 @@ from tests.support.scenarios.groups import CIVIL, GOVERNMENT, TECHNICAL, create_
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.offices import read_reply
 from tests.support.scenarios.poll_group import send_batch
+from tests.support.scenarios.web_sessions import request_link, sign_in
 from tests.support.snapshot import cached_setup
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, WebPage, fetch_page_as, fetch_public_page, get_email_link, get_email_text
@@ -140,6 +141,7 @@ async def test_email_says_once_what_the_public_will_see(site: Site) -> None:
 
     # Those who never open the ballot are warned too.
     await ana.send('/vote P-1 yes for:"Kaja Petersen"')
+    kaja = await sign_in(site, await request_link(site, KAJA))
     assert "may reveal your vote" in (await kaja.get("/inbox")).visible_text
     ben = await sign_in_as(site, "ben")
     assert "Read and vote" in (await ben.get("/tea")).visible_text, "a list leads to the ballot and its notice"

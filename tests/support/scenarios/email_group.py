@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from tests.support.scenarios.web_sessions import sign_in
 from tests.support.web.site import Site, WebClient, WebPage
 
 GROUP_PATH = "/coastal-data-wg"
@@ -59,7 +60,7 @@ async def add_group_activity(group: EmailGroup) -> None:
     """
     site, hana, members = group.site, group.hana, group.members
     for name in ("femi", "luz", "kofi", "ivo"):
-        members[name] = site.make_client()
+        members[name] = await sign_in(site, group.invitations[name])
         await members[name].click("Agree", await members[name].get(group.invitations[name]))
     await site.world.advance(hours=49)
     await group.create_entity("Public comment", "Open for comments", question="How should the data be named?")

@@ -11,6 +11,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.system import generate_key
 from tests.support.harness import format_response
+from tests.support.scenarios.web_sessions import sign_in
 from tests.support.web.site import Site, WebClient, get_email_link, get_email_text
 
 OTHERS = ("Ben", "Chloe", "Diego", "Efua", "Hana")
@@ -31,11 +32,12 @@ class EmailUpdatesGroup:
     clients: dict[str, WebClient] = field(default_factory=dict)
 
     async def create(self) -> None:
-        """Create the group, and pass its first poll so that every invitation is accepted."""
+        """Create the group, have everybody accept their invitation, and pass its first poll."""
         people = "\n".join(f"{name}, {name.lower()}@coast.example" for name in OTHERS)
         arguments = {"name": GROUP, "stakeholders": "none", "zone": "UTC", "people": people, "send": "yes"}
         await self.submit_as_ana("group create", **arguments, ask="Shall we begin?")
         await self.advance_to(in_december(1, 12))
+        self.clients = {name: await sign_in(self.site, get_email_link(self.emails[name][0])) for name in OTHERS}
         await self.vote("P-1", "Shall we begin?")
         await self.submit_as_ana("poll close", poll="P-1")
 
@@ -71,7 +73,7 @@ class EmailUpdatesGroup:
     async def vote(self, poll: str, question: str, names: tuple[str, ...] = OTHERS) -> None:
         """Have the named members vote yes from the latest email that contains `question`, and Ana directly."""
         for name in names:
-            client = self.clients.setdefault(name, self.site.make_client())
+            client = self.clients[name]
             email = next(message for message in reversed(self.emails[name]) if question in get_email_text(message))
             # An invitation has its link above the question.
             below = get_email_text(email).partition(question)[2].partition("\n-- ")[0]

@@ -178,6 +178,7 @@ class WebPage:
         )  # Inline buttons belong to the page's first form.
         for action, form in _FORM.findall(self.text.replace("</form>", f"{inline_buttons}</form>", 1)):
             hidden = {name: unescape(value) for name, value in _FIELD.findall(form)}
+            hidden |= {"keep": "yes"} if 'name="keep" value="yes" checked' in form else {}
             for name, value, button_label in _BUTTON.findall(form):
                 if unescape(button_label) == label:
                     formaction = re.search(rf'formaction="([^"]+)"[^>]*>{re.escape(button_label)}<', form)
