@@ -6,6 +6,7 @@ import json
 import logging
 import sys
 import traceback
+from collections.abc import Iterator
 from pathlib import Path
 
 from benchmarks import (
@@ -23,6 +24,7 @@ from benchmarks import (
     week,
     writer,
 )
+from benchmarks.errors import forbid_logged_errors
 from benchmarks.measure import Measurement
 from bot.app.process import tune_garbage_collector
 
@@ -56,7 +58,7 @@ def main(names: list[str]) -> int:
     print(f"{'measure':34} {'value':>12} {'unit':10} {'aim':>12} {'ratio':>8}", flush=True)
     for name in names or BENCHES:
         try:
-            for measure in BENCHES[name]():
+            for measure in _run_checked(name):
                 measures.append(measure)
                 print(_format_row(measure), flush=True)
                 lines = ",\n".join(json.dumps(item.to_json()) for item in measures)
@@ -67,6 +69,11 @@ def main(names: list[str]) -> int:
     if failed:
         print(f"Failed: {', '.join(failed)}. The others are in bench.json.", file=sys.stderr)
     return 1 if failed else 0
+
+
+def _run_checked(name: str) -> Iterator[Measurement]:
+    with forbid_logged_errors():
+        yield from BENCHES[name]()
 
 
 def _format_row(measure: Measurement) -> str:

@@ -32,6 +32,7 @@ from adapters.email.inbound.imap import open_mailbox
 from benchmarks.attacks import ATTACKS, LEAKED_MESSAGE_ID
 from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import get_cpu_seconds
+from benchmarks.slack_load import VOTE_RECEIPT
 from bot.addresses import AccountRef, ChannelRef
 from bot.app.bootstrap import App, build_app
 from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSource
@@ -165,7 +166,14 @@ class ServerProcess:
 @asynccontextmanager
 async def run_server(directory: Path) -> AsyncIterator[ServerProcess]:
     port, imap_port = get_free_port(), get_free_port()
+    late_receipts: list[str] = []
+
+    async def receive_late_receipt(request: web.Request) -> web.Response:
+        late_receipts.append(await request.text())
+        return web.Response(text="ok")
+
     platforms = web.Application()
+    platforms.router.add_post("/receipt", receive_late_receipt)
     platforms.router.add_route("*", "/{path:.*}", _handle_slack_api)
     runner = web.AppRunner(platforms, access_log=None)
     await runner.setup()
@@ -202,6 +210,8 @@ async def run_server(directory: Path) -> AsyncIterator[ServerProcess]:
                 child.terminate()
                 await child.wait()
             await runner.cleanup()
+    for receipt in late_receipts:
+        assert re.search(VOTE_RECEIPT, receipt), receipt
 
 
 @asynccontextmanager
@@ -249,6 +259,7 @@ async def _handle_slack_api(request: web.Request) -> web.Response:
             "user": user,
             "ts": "1.1",
             "channel": "C1",
+            "view": {"id": "V1"},
         }
     )
 
@@ -272,16 +283,17 @@ class Voters:
     async def vote(self) -> VoteTiming:
         """Cast one vote, and time it until it is acknowledged or Slack's timeout expires."""
         number = next(self._numbers)
-        choice = "yes" if number // MEMBERS % 2 else "no"
+        turn, voter = divmod(number, MEMBERS - 1)
+        choice = "yes" if turn // POLLS % 2 else "no"  # A repeated vote would write nothing.
         body = urlencode(
             {
                 "command": "/wg",
-                "text": f"vote P-{number // MEMBERS % POLLS + 1} {choice}",
+                "text": f"vote P-{turn % POLLS + 1} {choice}",
                 "team_id": _TEAM,
-                "user_id": f"U{number % (MEMBERS - 1) + 1}",
+                "user_id": f"U{voter + 1}",
                 "user_name": "ana",
                 "channel_id": _CHANNEL,
-                "response_url": self._program.slack_url,
+                "response_url": f"{self._program.slack_url}/receipt",
                 "trigger_id": f"{number}",
             }
         ).encode()
@@ -298,6 +310,7 @@ class Voters:
             ):
                 text = await response.text()
                 assert response.status == 200, (response.status, text)
+                assert not text or re.search(VOTE_RECEIPT, text), text
                 return VoteTiming(time.perf_counter() - start, self._program.cpu_seconds - cpu_before)
         return VoteTiming(SLACK_TIMEOUT_SECONDS, self._program.cpu_seconds - cpu_before)
 

@@ -8,10 +8,10 @@ from pathlib import Path
 from statistics import median
 
 from benchmarks.baseline import compare_to_votes
+from benchmarks.errors import run_checked_instance
 from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import Measurement, compare_to_limit
-from benchmarks.slack_load import SlackLoad, create_voters
-from tests.support.processes.instance import run_instance
+from benchmarks.slack_load import VOTE_RECEIPT, SlackLoad, create_voters
 
 VOTERS = 200
 SECONDS_BETWEEN_VOTES = 0.05
@@ -35,16 +35,15 @@ async def _measure_clicks(folder: Path) -> tuple[int, float]:
 
     async def vote(number: int) -> float:
         await asyncio.sleep(number * SECONDS_BETWEEN_VOTES)
-        reply, seconds = await slack.click_button(bot.url, slack.button_values["Yes"], voters[number].user, CHANNEL)
-        assert "You voted" in reply, reply
-        return seconds
+        button = slack.button_values["Yes"]
+        return await slack.click_button(bot.url, button, voters[number].user, CHANNEL, expect=VOTE_RECEIPT)
 
     async with SlackLoad() as slack:
-        async with run_instance(folder, slack.settings) as bot:
+        async with run_checked_instance(folder, slack.settings) as bot:
             # One member does not vote, so that the poll stays open.
             voters = await create_voters(slack, bot.url, CHANNEL, VOTERS + 1)
             await _wait_for_last_call(slack)
-        async with run_instance(folder, slack.settings) as bot:
+        async with run_checked_instance(folder, slack.settings) as bot:
             await _wait_for_last_call(slack)
             slack.call_seconds = CALL_SECONDS
             slack.call_count = 0

@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from benchmarks.errors import check_log
 from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import Measurement, repeat_calls, summarize_latencies
 from tests.adapters.discord import payloads
@@ -40,10 +41,11 @@ async def _measure_inboxes(folder: Path) -> list[Measurement]:
         process = start_program(["run"], folder, env, out=log, err=log)
     try:
         await discord.wait_until(lambda: discord.identify_count > 0, START_TIMEOUT_SECONDS)
-        await _time_command(discord, "group create", name="Small")
-        await _time_command(discord, "join", stakeholder="government")
-        one = await repeat_calls(lambda _: _time_command(discord, "inbox"), CALLS, 1)
-        fifty = await repeat_calls(lambda _: _time_command(discord, "inbox"), CALLS, CONCURRENCY)
+        await _time_command(discord, "group create", expect="is ready", name="Small")
+        await _time_command(discord, "join", expect="Welcome", stakeholder="government")
+        one = await repeat_calls(lambda _: _time_command(discord, "inbox", expect="Small"), CALLS, 1)
+        fifty = await repeat_calls(lambda _: _time_command(discord, "inbox", expect="Small"), CALLS, CONCURRENCY)
+        check_log(folder)
     finally:
         with suppress(ProcessLookupError):
             process.terminate()
@@ -52,8 +54,8 @@ async def _measure_inboxes(folder: Path) -> list[Measurement]:
     return [*summarize_latencies("discord.ack.one", one), *summarize_latencies("discord.ack.fifty", fifty)]
 
 
-async def _time_command(discord: FakeDiscord, command: str, **arguments: str) -> float:
-    """Send a command, and return the seconds until it is answered."""
+async def _time_command(discord: FakeDiscord, command: str, *, expect: str, **arguments: str) -> float:
+    """Send a command, and return the seconds until it is answered. The reply must contain `expect`."""
     options: list[dict[str, Any]] = [{"type": 3, "name": key, "value": value} for key, value in arguments.items()]
     noun, _, verb = command.partition(" ")
     if verb:
@@ -64,6 +66,7 @@ async def _time_command(discord: FakeDiscord, command: str, **arguments: str) ->
     response = await discord.send_interaction(payload, "")
     if response["type"] == 5:  # On a busy machine the bot defers its response.
         await discord.wait_until(lambda: bool(discord.followups.get(payload["token"])), None)
-    else:
-        assert response["type"] == 4
-    return time.perf_counter() - start
+        response = discord.followups[payload["token"]][0]
+    seconds = time.perf_counter() - start
+    assert expect in str(response), (command, response)
+    return seconds

@@ -18,11 +18,11 @@ from typing import Self
 
 from sqlalchemy.engine import make_url
 
+from benchmarks.errors import run_checked_instance
 from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import Measurement
 from benchmarks.slack_load import SlackLoad, Voter, create_voters
 from tests.support.database import postgres
-from tests.support.processes.instance import run_instance
 
 GROUPS, VOTERS_PER_GROUP = 40, 2
 ROUNDS, SECONDS, WARM_SECONDS = 3, 6.0, 6.0
@@ -56,7 +56,7 @@ async def _measure_rounds(folder: Path, database_url: str) -> dict[str, list[flo
     async with SlackLoad() as slack, _DelayingProxy(database_url) as proxy:
         settings = {**slack.settings, "CONVENOR_DATABASE_URL": proxy.url}
         rates: dict[str, list[float]] = {"0ms": [], "2ms": [], "40ms_one": [], "40ms_two": []}
-        async with run_instance(folder / "first", settings) as first:
+        async with run_checked_instance(folder / "first", settings) as first:
             voters = [
                 voter
                 for number in range(GROUPS)
@@ -67,13 +67,13 @@ async def _measure_rounds(folder: Path, database_url: str) -> dict[str, list[flo
                 for name, proxy.delay in (("0ms", 0), ("2ms", NEARBY_DELAY), ("40ms_one", DISTANT_DELAY)):
                     rates[name].append(await _measure_rate(voters, [first.url], SECONDS))
                 proxy.delay = 0
-                async with run_instance(folder / "second", settings) as second:
+                async with run_checked_instance(folder / "second", settings) as second:
                     await _measure_rate(voters, [second.url], WARM_SECONDS)
                     proxy.delay = DISTANT_DELAY
                     rates["40ms_two"].append(await _measure_rate(voters, [first.url, second.url], SECONDS))
         proxy.delay = 0
         settings["CONVENOR_DATABASE_URL"] += f"?pool_size={LARGE_POOL_SIZE}"
-        async with run_instance(folder / "first", settings) as large:
+        async with run_checked_instance(folder / "first", settings) as large:
             await _measure_rate(voters, [large.url], WARM_SECONDS)
             proxy.delay = DISTANT_DELAY
             rates["40ms_large_pool"] = [await _measure_rate(voters, [large.url], SECONDS) for _ in range(ROUNDS)]

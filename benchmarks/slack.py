@@ -1,7 +1,7 @@
 """Latency and throughput of Slack commands over HTTP, against a Bolt app that only acknowledges.
 
-Both run as subprocesses. The commands are a vote and the inbox, which is also requested while a large group's
-digest is being built continuously.
+Both run as subprocesses. The commands are a vote and an inbox with five consensus polls, which is also requested
+while a large group's digest is being built continuously.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ import sqlalchemy as sa
 from aiohttp import ClientError
 
 from benchmarks.digests import make_busy_group
+from benchmarks.errors import run_checked_instance
 from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import ROUNDS, Measurement, Timings, compare_to_limit, repeat_calls, summarize_latencies
 from benchmarks.slack_load import SlackLoad, create_voters
@@ -27,11 +28,12 @@ from storage.engine.outbox import JobEntry
 from storage.groups import groups
 from storage.groups.tables import Account
 from storage.session import UnitOfWork
-from tests.support.processes.instance import START_TIMEOUT_SECONDS, run_instance
+from tests.support.processes.instance import START_TIMEOUT_SECONDS
 from tests.support.processes.program import get_free_port, make_environment
 
 CALLS = 500
 CONCURRENCY = 50
+CONSENSUS_POLLS = 5
 MAX_VOTE_COST = 12
 """The limit on the median processor time of a stored vote, in empty Bolt commands."""
 
@@ -48,18 +50,17 @@ async def _measure_requests(folder: Path) -> list[Measurement]:
     await _prepare_database(folder)
     async with (
         SlackLoad() as slack,
-        run_instance(folder, slack.settings) as bot,
+        run_checked_instance(folder, slack.settings) as bot,
         _run_baseline(slack, folder) as (baseline_url, baseline_pid),
     ):
-        voters = await create_voters(slack, bot.url, SMALL_CHANNEL, CONCURRENCY)
+        proposer, *voters = await create_voters(slack, bot.url, SMALL_CHANNEL, 1 + CONCURRENCY)
 
         async def request_inbox(number: int) -> float:
-            _, latency = await slack.run_command(bot.url, "inbox", voters[number].user, SMALL_CHANNEL)
-            return latency
+            return await voters[number].run_command(bot.url, "inbox", expect="Adopt chapter")
 
         async def request_digests() -> None:
             while True:
-                await slack.run_command(bot.url, "digest show", COORDINATOR, LARGE_CHANNEL)
+                await slack.run_command(bot.url, "digest show", COORDINATOR, LARGE_CHANNEL, expect="Write part")
 
         async def time_calls(client: Callable[[int], Awaitable[object]], timings: Timings) -> None:
             with timings.measure():
@@ -70,13 +71,17 @@ async def _measure_requests(folder: Path) -> list[Measurement]:
             await time_calls(lambda _: slack.send_command(baseline_url, "inbox", STRANGER, SMALL_CHANNEL), empty)
             await time_calls(lambda number: voters[number].vote(bot.url), votes)
 
+        for number in range(CONSENSUS_POLLS):
+            line = f'poll open "Adopt chapter {number}?" method:consensus'
+            await proposer.run_command(bot.url, line, expect="(?i)posted in")
         latencies = {
             "one": await repeat_calls(request_inbox, CALLS, 1),
             "fifty": await repeat_calls(request_inbox, CALLS, CONCURRENCY),
         }
-        building = asyncio.create_task(request_digests())
-        latencies["fifty_digest"] = await repeat_calls(request_inbox, CALLS, CONCURRENCY)
-        building.cancel()
+        async with asyncio.TaskGroup() as tasks:
+            building = tasks.create_task(request_digests())
+            latencies["fifty_digest"] = await repeat_calls(request_inbox, CALLS, CONCURRENCY)
+            building.cancel()
 
     costs = [vote / baseline for vote, baseline in zip(votes.cpu[1:], empty.cpu[1:], strict=True)]
     results = [

@@ -1,9 +1,10 @@
-"""A minimal Slack that sends commands over HTTP. It validates nothing, so that it costs little time."""
+"""A minimal Slack that sends commands over HTTP. It checks only the replies, so that it costs little time."""
 
 from __future__ import annotations
 
 import asyncio
 import json
+import re
 import time
 from collections.abc import Mapping
 from itertools import count
@@ -14,6 +15,9 @@ from aiohttp import ClientSession, TCPConnector, web
 
 from benchmarks.slack_floor import SECRET
 from tests.adapters.slack.users import make_signature_headers
+
+VOTE_RECEIPT = "You voted|has been changed"
+"""The pattern of the reply to a vote that was stored."""
 
 
 class SlackLoad:
@@ -53,8 +57,8 @@ class SlackLoad:
             "CONVENOR_SLACK_API_URL": f"{self.url}/api",
         }
 
-    async def run_command(self, bot_url: str, line: str, user: str, channel: str) -> tuple[str, float]:
-        """Send a command, and return its reply as JSON and the seconds until it was acknowledged."""
+    async def run_command(self, bot_url: str, line: str, user: str, channel: str, *, expect: str) -> float:
+        """Send a command, and return the seconds until it was acknowledged. Its reply must match `expect`."""
         trigger = str(next(self._numbers))
         reply = self._replies[trigger] = asyncio.get_running_loop().create_future()
         start = time.perf_counter()
@@ -62,7 +66,8 @@ class SlackLoad:
         latency = time.perf_counter() - start
         text = acknowledgement or await reply
         del self._replies[trigger]
-        return text, latency
+        assert re.search(expect, text), (line, text)
+        return latency
 
     async def send_command(self, bot_url: str, line: str, user: str, channel: str, trigger: str = "") -> str:
         """Send a command, and return its acknowledgement, which is either empty or the reply."""
@@ -80,8 +85,8 @@ class SlackLoad:
             },
         )
 
-    async def click_button(self, bot_url: str, value: str, user: str, channel: str) -> tuple[str, float]:
-        """Click a button on a card, and return the reply as JSON and the seconds until it was acknowledged."""
+    async def click_button(self, bot_url: str, value: str, user: str, channel: str, *, expect: str) -> float:
+        """Click a card's button, and return the seconds until it was acknowledged. Its reply must match `expect`."""
         trigger = str(next(self._numbers))
         reply = self._replies[trigger] = asyncio.get_running_loop().create_future()
         payload = {
@@ -96,7 +101,9 @@ class SlackLoad:
         start = time.perf_counter()
         await self._send_form(bot_url, {"payload": json.dumps(payload)})
         latency = time.perf_counter() - start
-        return await reply, latency
+        text = await reply
+        assert re.search(expect, text), text
+        return latency
 
     async def _send_form(self, bot_url: str, fields: Mapping[str, str]) -> str:
         body = urlencode(fields).encode()
@@ -116,6 +123,8 @@ class SlackLoad:
         for block in params.get("blocks", ()):
             buttons = (element for element in block.get("elements", ()) if "value" in element)
             self.button_values |= {button["text"]["text"]: button["value"] for button in buttons}
+        if request.match_info["method"] == "views.update":  # A slow reply fills the modal that was opened for it.
+            self._receive_reply(params["view_id"], json.dumps(params["view"]))
         user = params.get("user", "")
         return web.json_response(
             {
@@ -125,6 +134,7 @@ class SlackLoad:
                 "bot_id": "B1",
                 "user": {"id": user, "team_id": "T1", "name": user, "profile": {"display_name": user.lower()}},
                 "channel": params.get("channel"),
+                "view": {"id": params.get("trigger_id")},
                 "ts": params.get("ts", f"{next(self._numbers)}.0"),
             }
         )
@@ -132,10 +142,12 @@ class SlackLoad:
     async def _handle_response(self, request: web.Request) -> web.Response:
         self.call_count += 1
         await asyncio.sleep(self.call_seconds)
-        text = await request.text()
-        if (reply := self._replies.get(request.match_info["trigger"])) and not reply.done():
-            reply.set_result(text)
+        self._receive_reply(request.match_info["trigger"], await request.text())
         return web.Response(text="ok")
+
+    def _receive_reply(self, trigger: str, text: str) -> None:
+        if (reply := self._replies.get(trigger)) and not reply.done():
+            reply.set_result(text)
 
 
 class Voter:
@@ -145,22 +157,20 @@ class Voter:
         self.slack, self.user, self.channel = slack, user, channel
         self._votes = count()
 
-    async def run_command(self, bot_url: str, line: str) -> str:
-        """Send a command, and return its reply as JSON."""
-        reply, _ = await self.slack.run_command(bot_url, line, self.user, self.channel)
-        return reply
+    async def run_command(self, bot_url: str, line: str, *, expect: str) -> float:
+        """Send a command as this member. See `SlackLoad.run_command`."""
+        return await self.slack.run_command(bot_url, line, self.user, self.channel, expect=expect)
 
     async def vote(self, bot_url: str) -> None:
         """Vote, and check that the vote was stored."""
-        reply = await self.run_command(bot_url, f"vote P-1 {('yes', 'no')[next(self._votes) % 2]}")
-        assert "You voted" in reply or "has been changed" in reply, reply
+        await self.run_command(bot_url, f"vote P-1 {('yes', 'no')[next(self._votes) % 2]}", expect=VOTE_RECEIPT)
 
 
 async def create_voters(slack: SlackLoad, bot_url: str, channel: str, size: int) -> list[Voter]:
     """Create a group of `size` members with an open poll."""
     voters = [Voter(slack, f"U{channel}X{number}", channel) for number in range(size)]
-    await voters[0].run_command(bot_url, f"group create {channel}")
+    await voters[0].run_command(bot_url, f"group create {channel}", expect="is ready")
     for voter in voters:
-        await voter.run_command(bot_url, "member join government")
-    await voters[0].run_command(bot_url, 'poll open "Adopt the draft?"')
+        await voter.run_command(bot_url, "member join government", expect="Welcome")
+    await voters[0].run_command(bot_url, 'poll open "Adopt the draft?"', expect="(?i)posted in")
     return voters

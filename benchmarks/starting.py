@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import subprocess
 import time
 from collections.abc import Iterator
 from contextlib import suppress
@@ -12,6 +11,7 @@ from statistics import median
 
 from aiohttp import ClientError, ClientSession
 
+from benchmarks.errors import check_log
 from benchmarks.group_builder import temporary_folder
 from benchmarks.measure import (
     ROUNDS,
@@ -42,28 +42,24 @@ async def _measure_start(timings: Timings) -> float:
     port = get_free_port()
     url = f"http://127.0.0.1:{port}"
     async with SlackLoad() as slack, ClientSession(url, raise_for_status=True) as http:
-        with temporary_folder() as folder:
+        with temporary_folder() as folder, (folder / "log").open("wb") as log:
             env = make_environment(folder, **slack.settings, CONVENOR_WEB_PORT=str(port), CONVENOR_WEB_URL=url)
             start = time.perf_counter()
             process = await asyncio.create_subprocess_exec(
-                *PROGRAM_COMMAND,
-                "run",
-                cwd=folder,
-                env=env,
-                stdout=subprocess.DEVNULL,
-                stderr=subprocess.DEVNULL,
+                *PROGRAM_COMMAND, "run", cwd=folder, env=env, stdout=log, stderr=log
             )
             try:
                 async with asyncio.timeout(START_TIMEOUT_SECONDS):
                     while True:
                         with suppress(ClientError):
-                            await slack.run_command(url, "group create Bench", "U1", "C1")
+                            await slack.run_command(url, "group create Bench", "U1", "C1", expect="is ready")
                             break
                         await asyncio.sleep(0.02)
                 timings.wall.append(time.perf_counter() - start)
                 for path in ("/", "/openapi.json", "/api/v1/groups"):
                     async with http.get(path) as response:
                         await response.read()
+                check_log(folder)
                 return _read_resident_mib(process.pid)
             finally:
                 process.terminate()

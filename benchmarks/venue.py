@@ -24,6 +24,7 @@ from aiohttp import ClientError, ClientSession, CookieJar
 
 from adapters.console.gateway import RecordingGateway
 from adapters.console.simulation import advance_clock
+from benchmarks.errors import run_checked_instance
 from benchmarks.group_builder import temporary_folder
 from bot.addresses import AccountRef, ChannelRef
 from bot.app.bootstrap import build_app
@@ -31,7 +32,6 @@ from bot.contracts.interactions import PlatformInfo, Reply, Request, RequestSour
 from bot.ports.vault import EMAIL_ADDRESS_NAMESPACE
 from bot.system import SystemClock, VirtualClock
 from storage.services.database_vault import DatabaseVault
-from tests.support.processes.instance import run_instance
 from tests.support.web.remote_site import open_remote_site
 from tests.support.web.site import SECRET, FakeMailServer, WebPage, get_email_link
 
@@ -101,7 +101,8 @@ class Room:
                 await asyncio.sleep(CARD_INTERVAL_SECONDS)
                 poll = await self._open(http, "/harmattan/P-1")
                 voted = await self._open(http, *poll.get_submission("Yes"))
-                self.outcomes["voted"] += "Your vote: Yes" in voted.visible_text
+                assert "Your vote: Yes" in voted.visible_text, voted.visible_text
+                self.outcomes["voted"] += 1
             except (ClientError, TimeoutError):
                 self.outcomes["refused"] += 1
             finally:
@@ -149,7 +150,7 @@ class Room:
 async def _measure_room(directory: Path, addresses: list[str]) -> Room:
     async with (
         open_remote_site(_PUBLIC_URL) as site,
-        run_instance(directory, site.settings | {"CONVENOR_TRUSTED_PROXY": "127.0.0.1"}) as instance,
+        run_checked_instance(directory, site.settings | {"CONVENOR_TRUSTED_PROXY": "127.0.0.1"}) as instance,
     ):
         room = Room(instance.url, site.mailbox, len(addresses))
         await asyncio.gather(*(room.attend(number, address) for number, address in enumerate(addresses)))
@@ -158,6 +159,7 @@ async def _measure_room(directory: Path, addresses: list[str]) -> Room:
         f" {1000 * mean(room.card_seconds):9.0f}  {dict(room.outcomes)}",
         flush=True,
     )
+    assert not room.outcomes["refused"], "A refusal is quick, so these times say nothing."
     return room
 
 

@@ -1,8 +1,8 @@
 """An ordinary week in groups of 20, 200 and 2,000 members, on SQLite with the default settings.
 
-The week has two binding polls with 40% turnout, five action items, a rotation, a reminder and a digest.
-Its cost includes every command, job and message, but no chat platform. The second of two such weeks is measured,
-because a week's results are sent with the messages of the next.
+The week has a majority vote and a consensus poll with 40% turnout, five action items, a rotation, a reminder and a
+digest. Its cost includes every command, job and message, but no chat platform. The second of two such weeks is
+measured, because a week's results are sent with the messages of the next.
 
 To measure one size, as when comparing two checkouts: `python -m benchmarks.week 200`.
 """
@@ -20,6 +20,7 @@ from itertools import cycle
 import sqlalchemy as sa
 
 from adapters.console.simulation import Simulation
+from benchmarks.errors import forbid_logged_errors
 from benchmarks.group_builder import CREATOR, format_voter_name, temporary_folder
 from benchmarks.measure import Measurement
 from bot.app.bootstrap import build_app
@@ -28,7 +29,9 @@ from bot.system import VirtualClock
 from tests.support.harness import START
 
 SIZES = (20, 200, 2_000)
-POLLS, ACTION_ITEMS = 2, 5
+POLLS = (("binding:yes", ("yes", "yes", "no")), ("method:consensus", ("agree", "agree", "abstain")))
+"""The settings of each poll, and the choices that its voters make in turn."""
+ACTION_ITEMS = 5
 TURNOUT = 0.4
 VOTING_TIME = timedelta(days=4)
 """The time over which the votes are spread. The polls close a day later."""
@@ -55,7 +58,7 @@ async def _measure_week(size: int) -> list[Measurement]:
         await simulation.close()
     return [
         Measurement(f"week.{size}_s", seconds, "s"),
-        Measurement(f"week.{size}_statements", len(statements) / size / POLLS, "statements"),
+        Measurement(f"week.{size}_statements", len(statements) / size / len(POLLS), "statements"),
     ]
 
 
@@ -72,17 +75,17 @@ async def _play_week(simulation: Simulation, names: Sequence[str], week: int) ->
     """Play seven days from a Tuesday. The same members vote in both polls, and one action item becomes overdue."""
     end = simulation.clock.now() + timedelta(weeks=1)
     await _send(simulation, CREATOR, '/remind group "Send your report" friday')
-    poll_numbers = range(week * POLLS + 1, (week + 1) * POLLS + 1)
-    for number in poll_numbers:
-        await _send(simulation, CREATOR, f'/poll open "Adopt report {number}?" binding:yes closes:"in 5 days"')
+    polls = list(enumerate(POLLS, start=week * len(POLLS) + 1))
+    for number, (settings, _) in polls:
+        await _send(simulation, CREATOR, f'/poll open "Adopt report {number}?" {settings} closes:"in 5 days"')
     assignees = list(enumerate(names[-ACTION_ITEMS:], start=week * ACTION_ITEMS + 1))
     for number, name in assignees:
         await _send(simulation, CREATOR, f'/action add "Write part {number}" who:@{name} due:"in 5 days"')
     voters = names[: round(len(names) * TURNOUT)]
-    for name, choice in zip(voters, cycle(("yes", "yes", "no"))):
-        for number in poll_numbers:
-            await simulation.advance_time(VOTING_TIME / len(voters) / POLLS)
-            await _send(simulation, name, f"/vote P-{number} {choice}")
+    for turn, name in enumerate(voters):
+        for number, (_, choices) in polls:
+            await simulation.advance_time(VOTING_TIME / len(voters) / len(POLLS))
+            await _send(simulation, name, f"/vote P-{number} {choices[turn % len(choices)]}")
     for number, name in assignees[1:]:
         await _send(simulation, name, f"/action done A-{number}")
     await simulation.advance_time(end - simulation.clock.now())
@@ -110,5 +113,6 @@ def _record_statements() -> Iterator[list[str]]:
 
 if __name__ == "__main__":
     tune_garbage_collector()
-    for measurement in run_benchmark([int(size) for size in sys.argv[1:]]):
-        print(f"{measurement.name}: {measurement.value:.2f}")
+    with forbid_logged_errors():
+        for measurement in run_benchmark([int(size) for size in sys.argv[1:]]):
+            print(f"{measurement.name}: {measurement.value:.2f}")
