@@ -99,13 +99,16 @@ WEEKLY_INBOX_QUERY = select(Membership).where(
 """The inbox query for the other memberships of a person without a chat."""
 
 
+_ISSUES_SINCE = ISSUES_INBOX_QUERY.where(col(DigestIssue.period_end) > sa.bindparam("since")).order_by(
+    col(DigestIssue.period_end), col(DigestSchedule.id)
+)
+
+
 def list_issues_for_person(
     session: Session, person_id: PersonId, since: datetime
 ) -> list[tuple[DigestSchedule, DigestIssue]]:
     """List the issues after a given time that a person receives, oldest first, each with its schedule."""
-    query = ISSUES_INBOX_QUERY.where(DigestIssue.period_end > since)
-    query = query.order_by(col(DigestIssue.period_end), col(DigestSchedule.id))
-    return list(session.exec(query, params={"person": person_id}))
+    return list(session.exec(_ISSUES_SINCE, params={"person": person_id, "since": since}))
 
 
 def list_weekly_memberships(session: Session, person_id: PersonId, joined_before: datetime) -> list[Membership]:

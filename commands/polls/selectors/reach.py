@@ -69,7 +69,7 @@ class RollReach:
         count = sum(
             voter.has_outdated_vote for voter in self.voters if row.stakeholder_name in (None, voter.stakeholder)
         )
-        return replace(row, reach=replace(row.reach, outdated_count=count))
+        return replace(row, reach=replace(row.reach, outdated_count=count)) if count else row
 
     def is_cut_off(self, row: ResultRow) -> bool:
         """Return whether nobody in a stakeholder group was notified, and none chose that by being off or away."""
