@@ -54,7 +54,8 @@ _SLACK_STEPS: Final = """
    Choose your workspace, paste the manifest above, and create the app.
 2. On Basic Information, under App-Level Tokens, generate a token with the scope connections:write.
    Under Display Information, upload this file as the app icon: {icon}
-3. On Install App, install the app. That page then shows the Bot User OAuth Token.
+3. On Install App, select Install to Workspace or Reinstall to Workspace, whichever is offered, and then Allow.
+   Only then copy the Bot User OAuth Token from that page. Before that, it may lack permissions.
 """
 _DISCORD_STEPS: Final = """
 1. Open https://discord.com/developers/applications, select New Application, and name it Convenor.

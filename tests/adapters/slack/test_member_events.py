@@ -172,4 +172,17 @@ async def test_private_channel_requires_the_groups_read_scope(slack: FakeSlack, 
         "CONVENOR_SLACK_API_URL": f"{slack.address}/api",
     }
     results = await SlackPlatform(Settings(**settings), {}, rig.app.clock).check(())
-    assert any("groups:read is missing" in str(result) and "reinstall" in str(result) for result in results)
+    assert any("lacks groups:read" in str(result) and "Reinstall" in str(result) for result in results)
+
+
+async def test_token_from_before_the_reinstallation_gets_one_error(slack: FakeSlack, rig: SlackRig) -> None:
+    slack.withheld_scopes = slack.scopes - {"chat:write"}
+    slack.granted_scopes.add("channels:history")
+    settings: dict[str, Any] = {
+        "SLACK_BOT_TOKEN": BOT_TOKEN,
+        "SLACK_SIGNING_SECRET": "secret",
+        "CONVENOR_SLACK_API_URL": f"{slack.address}/api",
+    }
+    results = await SlackPlatform(Settings(**settings), {}, rig.app.clock).check(())
+    (error,) = (result for result in results if result.remedy or "permissions" in result.subject)
+    assert "Reinstall to Workspace" in str(error.remedy)
