@@ -21,7 +21,7 @@ from adapters.common.previews import (
     render_preview_notes,
 )
 from adapters.slack import limits
-from adapters.slack.interaction import normalize_user_input
+from adapters.slack.interaction import Payload, get_nested_object, normalize_user_input
 from adapters.slack.markup import PLATFORM, PlainTextMarkup
 from adapters.slack.pagination import render_post_pages
 from adapters.slack.rendering import (
@@ -336,6 +336,25 @@ def _render_option(choice: Suggestion, label: str, locale: UserLocale) -> Json:
 
 
 # Submissions
+
+
+def parse_form_view(view: Payload) -> dict[str, str]:
+    """Return the values that a form's modal shows, by field name, as text in command syntax.
+
+    Slack may report a redrawn menu as empty although it shows a choice (slackapi/bolt-python#572). A required menu
+    cannot be left empty, so it then has the value with which it was drawn from the draft.
+    """
+    values = parse_view_state(get_nested_object(get_nested_object(view, "state"), "values"))
+    blocks = view.get("blocks")
+    for block in blocks if isinstance(blocks, list) else ():
+        match block:
+            case {"optional": True}:
+                continue
+            case {"block_id": str(name), "element": {"initial_option": option}} if not values.get(name):
+                values[name] = _parse_element_value({"selected_option": option})
+            case {"block_id": str(name), "element": {"initial_options": options}} if not values.get(name):
+                values[name] = _parse_element_value({"selected_options": options})
+    return values
 
 
 def parse_view_state(state: Mapping[str, Any]) -> dict[str, str]:
