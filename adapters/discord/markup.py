@@ -176,4 +176,9 @@ def escape_markdown(text: str) -> str:
 
 
 def _escape_segment(text: str) -> str:
-    return _LIST_NUMBER.sub(r"\1\\.", _SPECIAL_CHARACTER.sub(r"\\\g<0>", text))
+    return escape_list_numbers(_SPECIAL_CHARACTER.sub(r"\\\g<0>", text))
+
+
+def escape_list_numbers(text: str) -> str:
+    """Escape the "1." that begins a line. Discord would take it for a list, and number that by itself."""
+    return _LIST_NUMBER.sub(r"\1\\.", text)

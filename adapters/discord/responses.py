@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import re
 from collections.abc import Awaitable, Callable
+from dataclasses import replace
 from io import BytesIO
 from typing import Final
 
@@ -168,7 +169,7 @@ def render_autocomplete_choices(
     interaction: discord.Interaction, suggestions: Suggestions
 ) -> list[app_commands.Choice[str]]:
     """Render up to 25 autocomplete choices, omitting those whose value is empty or too long."""
-    locale = _get_user_locale(interaction)
+    locale = replace(suggestions.locale, language=_get_user_locale(interaction).language)
     return [
         app_commands.Choice(name=_format_choice_name(item, locale), value=item.value)
         for item in suggestions.items[:MAX_CHOICES]

@@ -156,7 +156,7 @@ async def test_times_are_numbered_alike_on_the_card_and_in_the_form(simulation: 
     await ana.run_line("settings zone:Africa/Nairobi")
     await ana.run_command("poll open", question="When?", options="14 Dec 10:00|15 Dec 10:00", method="availability")
     card = simulation.get_message("## When?")
-    assert "2. <t:" in get_text(card)
+    assert r"2\. <t:" in get_text(card), "Discord would renumber a Markdown list"
     form = await ana.click(next(iter(get_buttons(card))), card)
     assert form.fields["choice yes"]["options"][1]["label"] == "2. Tue 15 Dec, 10:00"
     assert "Nairobi time" in str(form.data)

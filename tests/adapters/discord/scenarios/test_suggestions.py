@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from typing import Any
+from zoneinfo import ZoneInfo
 
 import pytest
 
@@ -11,6 +12,7 @@ from adapters.discord.dispatch import _convert_option_values
 from adapters.discord.manifest import Option, OptionKind, SlashCommandSpec
 from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import Request, RequestSource
+from bot.framework.params import DateTimeParam
 from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import use_input_languages
 from bot.parse.resolver import resolve_arguments
@@ -22,6 +24,11 @@ from tests.adapters.discord.simulation import Member, Simulation
 
 async def resolve_option(member: Member, spec: SlashCommandSpec, option: Option, text: str) -> Mapping[str, Any]:
     """Return what a handler would receive for an option, with each entity as its printed form."""
+    values = await resolve_values(member, spec, option, text)
+    return {name: getattr(value, "key", None) or repr(value) for name, value in values.items()}
+
+
+async def resolve_values(member: Member, spec: SlashCommandSpec, option: Option, text: str) -> Mapping[str, Any]:
     engine = member.simulation.app.engine
     channel = ChannelRef("discord", str(member.actor.guild.id), str(member.channel.id))
     request = Request(
@@ -35,7 +42,7 @@ async def resolve_option(member: Member, spec: SlashCommandSpec, option: Option,
             values, _, conversion_errors = convert_arguments(spec.signature, arguments)
             resolved, errors, _ = resolve_arguments(ctx, spec.signature, values)
         assert not [*conversion_errors, *errors], (spec.signature.path, text)
-        return {name: getattr(value, "key", None) or repr(value) for name, value in resolved.items()}
+        return resolved
 
     return await engine.store.read(resolve)
 
@@ -85,3 +92,20 @@ async def test_name_of_a_deadline_does_not_postpone_the_poll(simulation: Simulat
 async def test_agreed_suggests_past_days(ana: Member) -> None:
     names = [choice["name"] for choice in await ana.autocomplete("agreed", "on", "")]
     assert names[:2] == ["Today ⟨Tuesday 1 December 2026⟩", "Yesterday ⟨Monday 30 November 2026⟩"]
+
+
+@pytest.mark.parametrize("zone", ["America/Los_Angeles", "Asia/Tokyo"])
+async def test_every_suggested_date_is_shown_in_the_callers_zone(ana: Member, zone: str) -> None:
+    await ana.run_line(f"settings zone:{zone}")
+    checked = set()
+    for name, spec in get_manifest().specs_by_name.items():
+        for option in spec.options:
+            if not isinstance(option.param.type, DateTimeParam):
+                continue
+            for typed in ("", "01/02", "friday 01:00", "friday 23:00"):
+                for choice in await ana.autocomplete(name, option.name.default, typed):
+                    (value,) = (await resolve_values(ana, spec, option, choice["value"])).values()
+                    day = getattr(value, "due_at", value).astimezone(ZoneInfo(zone))
+                    assert f"{day.day} {day:%b}" in choice["name"], (name, choice)
+                    checked.add(name)
+    assert checked >= {"poll open", "agreed", "action add"}
