@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from fractions import Fraction
 
-from bot.domain.polls.methods import OPEN_CALL_METHODS, VotingMethod
+from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.poll_rules import PollRules, RollSize, count_votes_needed_for_quorum, sum_roll_sizes
 from bot.errors import invalid_argument_error
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.polls.commands.opening import OpenPoll
 from commands.polls.domain.counting.quorum import count_quorum
+from commands.polls.domain.settings import METHODS_WITHOUT_QUORUM
 from commands.polls.services.opening.start import plan_opening_of_prepared
 from commands.polls.services.opening.validation import PreparedPoll
 
-_METHODS_WITHOUT_QUORUM = OPEN_CALL_METHODS | {VotingMethod.AVAILABILITY, VotingMethod.ANSWERS}
 _NO_QUORUM_NOTICE = Text(
     "This quorum would have no effect, because this type of poll does not pass or fail. Remove it."
 )
@@ -35,7 +35,7 @@ def _find_reason_to_ignore(ctx: Context, name: str, prepared: PreparedPoll) -> T
     if name == "publish":
         text = Text("Only a secret ranked vote has anonymous ballots to publish. Remove this setting.")
         return None if poll.rules.is_secret and poll.method is VotingMethod.RANKED else text
-    if poll.method in _METHODS_WITHOUT_QUORUM or (name == "groups" and not poll.method.traits.is_decided_by_count):
+    if poll.method in METHODS_WITHOUT_QUORUM or (name == "groups" and not poll.method.traits.is_decided_by_count):
         return _NO_QUORUM_NOTICE
     has_groups = any(size.stakeholder_name for size in prepared.roll_sizes)
     if not (has_groups or ctx.tx.list_joinable_stakeholders(poll.group_id)):
@@ -45,7 +45,7 @@ def _find_reason_to_ignore(ctx: Context, name: str, prepared: PreparedPoll) -> T
 
 def require_effective_quorum(share: Fraction, rules: PollRules, roll: RollSize) -> None:
     """Check that a requested quorum, as a share of the available voters, applies and is not below another."""
-    if rules.method in _METHODS_WITHOUT_QUORUM:
+    if rules.method in METHODS_WITHOUT_QUORUM:
         raise invalid_argument_error("quorum", _NO_QUORUM_NOTICE)
     quorum = count_quorum(rules, roll, rules.decision_quorum)
     if count_votes_needed_for_quorum(share, roll.available_count) < quorum:
