@@ -11,11 +11,12 @@ from bot.dates.series import (
     Series,
 )
 from bot.dates.series_phrase import SeriesPhrase, parse_series_phrase
-from bot.framework.commands import Command
+from bot.framework.commands import Command, FormSpec
 from bot.framework.params import Cleared, CustomParam, TextParam, ValueSyntax
 from bot.i18n import Code, Text, join_and, join_or
 
 SERIES_FIELDS: Final = ("every", "until", "skip", "pause", "starts", "unskip")
+SERIES_FORM: Final = FormSpec(Text("Save"), ("every", "until", "skip", "pause", "starts"), more=("unskip",))
 """The parameters of `SeriesEdit` in the order of a form, most important first."""
 RECURRENCE_PARAM: Final = CustomParam(
     description=Text("the schedule, such as every Monday"),
