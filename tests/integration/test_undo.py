@@ -105,16 +105,16 @@ async def test_undo_after_an_objection_offers_to_withdraw_it(world: World) -> No
 
 
 @pytest.mark.parametrize(("change", "button"), [("", "Details"), ("done", "Reopen")])
-async def test_undo_of_an_action_item_change_expires_after_a_day(world: World, change: str, button: str) -> None:
+async def test_undo_of_an_action_item_change_expires_after_an_hour(world: World, change: str, button: str) -> None:
     await create_group(world, members=MEMBERS, stakeholders="none")
     ana = world.get_actor("ana")
     await ana.send('/action "Buy tea" friday')
     if change:
         await ana.send(f"/action A-1 {change}")
-    await world.advance(days=1, minutes=1)
+    await world.advance(hours=1)
     assert (
         await ana.click("Undo", expect="refusal")
-    ).text == f"The 24-hour limit for undoing this change has passed.\n[1] {button}"
+    ).text == f"The one-hour limit for undoing this action has passed.\n[1] {button}"
 
 
 async def test_undo_of_an_action_item_edit_expires_after_an_hour(world: World) -> None:
@@ -137,3 +137,16 @@ async def test_typed_undo_names_the_change_and_asks_first(world: World) -> None:
     assert "Buy tea" in (await ana.send("/action list")).text
     await ana.send("/undo", expect="prompt")
     assert (await ana.click("Undo")).text.startswith("Undone: “Buy tea”")
+
+
+@pytest.mark.parametrize(
+    ("who", "change"),
+    [("@ana, @ben", "done A-1"), ("@ben", "done A-1"), ("@ben", 'note A-1 "Ordered"'), ("nobody", "take A-1")],
+)
+async def test_the_hour_begins_with_the_change_to_an_action_item(world: World, who: str, change: str) -> None:
+    ana, ben, *_ = await create_group(world, members=MEMBERS, stakeholders="none")
+    await ana.send(f'/action add "Buy tea" who:"{who}"')
+    await world.advance(hours=2)
+    await ben.send(f"/action {change}")
+    await world.advance(minutes=59)
+    await ben.click("Undo")

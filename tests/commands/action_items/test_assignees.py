@@ -40,7 +40,7 @@ async def test_change_that_is_undone_in_time_is_not_announced(world: World, chan
 async def test_assignee_hears_of_a_late_undo_and_of_a_reopening(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/action "Draft" @ben')
-    await world.advance(hours=2)
+    await world.advance(minutes=50)
     await ana.click("Undo")
     (message,) = (await world.advance(days=2)).list_dms("ben")
     assert "Draft\nAction item cancelled" in message

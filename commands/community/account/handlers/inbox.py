@@ -110,7 +110,7 @@ def undo_last_action(ctx: Context, command: UndoLastAction) -> Reply:
         return execute_undo(ctx, command.step)
     change = find_last_change(ctx, _list_undo_scopes(ctx))
     if change is None:
-        raise not_found_error(Text("There is nothing to undo. Most actions can be undone for up to a day."))
+        raise not_found_error(Text("There is nothing to undo. Most actions can be undone for an hour."))
     buttons = change.buttons
     if not any((UNDO_FLAG, "yes") in button.values for button in buttons):
         raise not_found_error(Text("Your last action cannot be undone with this command."), *buttons)
