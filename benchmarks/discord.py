@@ -41,7 +41,7 @@ async def _measure_inboxes(folder: Path) -> list[Measurement]:
         process = start_program(["run"], folder, env, out=log, err=log)
     try:
         await discord.wait_until(lambda: discord.identify_count > 0, START_TIMEOUT_SECONDS)
-        await _time_command(discord, "group create", expect="is ready", name="Small")
+        await _time_command(discord, "convenor", expect="is ready", command="group create Small")
         await _time_command(discord, "join", expect="Welcome", stakeholder="government")
         one = await repeat_calls(lambda _: _time_command(discord, "inbox", expect="Small"), CALLS, 1)
         fifty = await repeat_calls(lambda _: _time_command(discord, "inbox", expect="Small"), CALLS, CONCURRENCY)
@@ -54,19 +54,16 @@ async def _measure_inboxes(folder: Path) -> list[Measurement]:
     return [*summarize_latencies("discord.ack.one", one), *summarize_latencies("discord.ack.fifty", fifty)]
 
 
-async def _time_command(discord: FakeDiscord, command: str, *, expect: str, **arguments: str) -> float:
-    """Send a command, and return the seconds until it is answered. The reply must contain `expect`."""
+async def _time_command(discord: FakeDiscord, name: str, *, expect: str, **arguments: str) -> float:
+    """Send a slash command, and return the seconds until it is answered. The reply must contain `expect`."""
     options: list[dict[str, Any]] = [{"type": 3, "name": key, "value": value} for key, value in arguments.items()]
-    noun, _, verb = command.partition(" ")
-    if verb:
-        options = [{"type": 1, "name": verb, "options": options}]
-    data = {"id": payloads.make_snowflake(), "name": noun, "type": 1, "options": options}
-    payload = payloads.make_interaction(2, data, MEMBER)
+    data = {"id": payloads.make_snowflake(), "name": name, "type": 1, "options": options}
+    payload = payloads.make_interaction(2, data, MEMBER, administrator=True)
     start = time.perf_counter()
     response = await discord.send_interaction(payload, "")
     if response["type"] == 5:  # On a busy machine the bot defers its response.
         await discord.wait_until(lambda: bool(discord.followups.get(payload["token"])), None)
         response = discord.followups[payload["token"]][0]
     seconds = time.perf_counter() - start
-    assert expect in str(response), (command, response)
+    assert expect in str(response), (name, response)
     return seconds
