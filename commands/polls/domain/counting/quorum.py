@@ -27,7 +27,7 @@ class QuorumExclusions:
     """Votes that are counted but cannot make up the decision quorum."""
 
     excluded_vote_count: int = 0
-    """The number of votes cast by new members or entered by a facilitator on someone's behalf."""
+    """The number of votes cast by new members."""
     has_proposer_voted: bool = False
     """Whether the proposer has voted, in which case at least one other vote is needed."""
 
@@ -93,6 +93,13 @@ def calculate_effective_quorum(quorum: int, eligible_voters: int, exclusions: Qu
         if quorum
         else 0
     )
+
+
+def is_quorum_raised(rules: PollRules, roll: RollSize, quorum: int, exclusions: QuorumExclusions) -> bool:
+    """Return whether the votes of new members raise the figure of `count_quorum`, given a decision quorum."""
+    actual = calculate_effective_quorum(quorum, roll.eligible_count, exclusions)
+    usual = calculate_effective_quorum(quorum, roll.eligible_count, replace(exclusions, excluded_vote_count=0))
+    return actual > count_quorum(rules, roll, usual)
 
 
 def count_silence_quorum(rules: PollRules, roll: RollSize | ResultRow) -> int:
