@@ -73,6 +73,15 @@ NO_RESULT_REASONS = (
 """The reasons that leave a poll without a result because participation was insufficient."""
 
 
+class TieBreak(StrEnum):
+    """How the count of a ranked poll told apart options that had equal votes."""
+
+    EARLIER_ROUND = "earlier_round"
+    """By the latest round in which their votes differed."""
+    STRONGEST_PATH = "strongest_path"
+    """Schulze method: by their results against the other options."""
+
+
 @frozen(kw_only=True)
 class Verdict:
     """The first reason that applies to a poll's result, with the figures that explain it.
@@ -109,6 +118,8 @@ class Verdict:
     """Option keys such as `#2`, each with its votes or points, or None in a ranked poll or if withheld."""
     winner_count: int = 0
     """The number of leading entries in `option_totals` that won."""
+    tie_break: TieBreak | None = None
+    """How a tie was broken on the way to a winner. None if there was none, or if the totals are withheld."""
 
     @property
     def has_no_result(self) -> bool:

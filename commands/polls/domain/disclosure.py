@@ -218,6 +218,7 @@ def _withhold_totals(result: PollResult) -> PollResult:
         in_favor_count=0,
         against_count=0,
         abstention_count=0,
+        tie_break=None,
         option_totals=tuple((option_key, None) for option_key, _ in leaders),
     )
     return replace(

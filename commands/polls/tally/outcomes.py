@@ -110,3 +110,5 @@ class Tally:
     """The options that tie for the remaining seats."""
     ranking: tuple[tuple[int, ...], ...] = ()
     """All options in tiers, best first, if the rule ranks them."""
+    uses_earlier_rounds: bool = False
+    """Whether an earlier round broke a tie, in these rounds or in a recount that confirmed their result."""

@@ -8,7 +8,7 @@ options that win in all of them are elected.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from typing import Final
 
@@ -42,6 +42,7 @@ class TieBreaker:
     preset_tie_selections: tuple[int, ...] = ()
     """The options to select, in order, in the first ties that nothing else breaks."""
     unbroken_ties: list[UnbrokenTie] = field(default_factory=list)
+    uses_earlier_rounds: bool = False
 
     def break_tie(
         self, round_number: int, tied: Sequence[int], subject: TieSubject, earlier_rounds: Sequence[VotesByOption]
@@ -55,6 +56,7 @@ class TieBreaker:
         for votes in reversed(earlier_rounds):
             best = extreme(votes[option] for option in remaining)
             remaining = tuple(option for option in remaining if votes[option] == best)
+        self.uses_earlier_rounds |= len(remaining) < len(tied)
         if len(remaining) == 1:
             return remaining[0]
         index = len(self.unbroken_ties)
@@ -85,6 +87,7 @@ def count_with_tie_breaks(count: Callable[[TieBreaker], Tally]) -> Tally:
     possible = frozenset(tally.elected_and_tied_options)
     certain = possible
     pending = first.list_alternative_selections()
+    uses_earlier_rounds = first.uses_earlier_rounds
     tried = 0
     while pending and tried < _MAX_RECOUNTS:
         tie_breaker = TieBreaker(preset_tie_selections=pending.pop())
@@ -92,9 +95,10 @@ def count_with_tie_breaks(count: Callable[[TieBreaker], Tally]) -> Tally:
         winners = frozenset(count(tie_breaker).elected_and_tied_options)
         possible |= winners
         certain &= winners
+        uses_earlier_rounds |= tie_breaker.uses_earlier_rounds
         pending += tie_breaker.list_alternative_selections()
     if not pending and possible == certain:
-        return tally
+        return replace(tally, uses_earlier_rounds=uses_earlier_rounds)
     # The rounds are valid only up to the first unbroken tie.
     tie_round = first.unbroken_ties[0].round_number
     rounds = [round_ for round_ in tally.rounds if isinstance(round_, TransferRound)][: tie_round - 1]
@@ -103,4 +107,4 @@ def count_with_tie_breaks(count: Callable[[TieBreaker], Tally]) -> Tally:
         possible = frozenset(rounds[-1].votes_by_option)
     elected = tuple(option for option in tally.elected_and_tied_options if option in certain)
     tied = tuple(sorted(possible - certain))
-    return Tally(elected + tied, tuple(rounds), tied)
+    return Tally(elected + tied, tuple(rounds), tied, uses_earlier_rounds=uses_earlier_rounds)

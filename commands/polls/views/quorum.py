@@ -11,7 +11,7 @@ from bot.domain.polls.poll_rules import PollRules, RollSize
 from bot.domain.polls.thresholds import Threshold, ThresholdBase
 from bot.i18n import LazyText, Plural, Text
 from commands.polls.domain.counting.quorum import count_quorum
-from commands.polls.views.decision_rule import format_threshold_phrase
+from commands.polls.views.decision_rule import format_abstention_warning, format_threshold_phrase
 
 
 def describe_quorum_rules(rules: PollRules, turnout: QuorumRule | None) -> list[LazyText]:
@@ -86,12 +86,6 @@ def format_roll_quorum_phrase(quorum: Threshold) -> LazyText:
 
 def describe_how_abstentions_count(rules: PollRules) -> LazyText | None:
     """Describe how abstentions count in a yes/no vote. The result is None where that does not apply."""
-    if rules.method is not VotingMethod.VOTE or rules.threshold is None or rules.house_thresholds:
+    if rules.method is not VotingMethod.VOTE or not (rules.threshold or rules.house_thresholds):
         return None
-    match rules.threshold.base:
-        case ThresholdBase.FOR_AND_AGAINST:
-            return Text("Abstentions do not count for or against.")
-        case ThresholdBase.ALL_BALLOTS:
-            return Text("Abstentions count as votes against.")
-        case ThresholdBase.ELIGIBLE_VOTERS:
-            return Text("Abstaining or not voting counts as a vote against.")
+    return format_abstention_warning(rules) or Text("Abstentions do not count for or against.")

@@ -32,7 +32,10 @@ def read_card(world: World) -> list[str]:
     ("settings", "rule"),
     [
         ("threshold:2/3", "Passes with two thirds, if at least 2 members vote."),
-        ("threshold:'2/3 of roll'", "Required to pass: 2/3 of eligible voters."),
+        (
+            "threshold:'2/3 of roll'",
+            "Required to pass: 2/3 of eligible voters. Abstaining or not voting counts as a vote against.",
+        ),
         (
             "threshold:2/3 group_threshold:1/2",
             (

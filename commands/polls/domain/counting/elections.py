@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from bot.domain.polls.choices import Ranking, format_option_key
 from bot.domain.polls.poll_rules import PollRules, TallyMethod
+from bot.domain.polls.verdict import TieBreak
 from bot.errors import CommandError
 from bot.frozen import frozen
 from commands.polls.tally.elections import (
@@ -13,7 +15,7 @@ from commands.polls.tally.elections import (
     make_preference_profile,
 )
 from commands.polls.tally.methods import count_ballots
-from commands.polls.tally.outcomes import Tally, TransferRound
+from commands.polls.tally.outcomes import PairwiseMatrix, Tally, TransferRound
 from commands.polls.tally.pairwise import make_pairwise_matrix
 
 
@@ -27,6 +29,7 @@ class ElectionResult:
     """The options that tie for the remaining seats."""
     runner_up_keys: tuple[str, ...] = ()
     """The options that were not elected, best first, if the method ranks them."""
+    tie_break: TieBreak | None = None
 
 
 def count_election(
@@ -49,7 +52,22 @@ def count_election(
         # No ballot is valid: each is blank or has several first preferences, which Scottish STV rejects.
         return ElectionResult((), tied_keys=candidates)
     if rules.tally_method is TallyMethod.SCHULZE and rules.seat_count > 1:
-        return _fill_seats(tally.ranking, rules)
+        result = _fill_seats(tally.ranking, rules)
+    else:
+        result = _read_tally(tally)
+    return replace(result, tie_break=_find_tie_break(tally, result.winner_keys))
+
+
+def _find_tie_break(tally: Tally, winner_keys: Sequence[str]) -> TieBreak | None:
+    matrices = (round_ for round_ in tally.rounds if isinstance(round_, PairwiseMatrix))
+    for pair in (pair for matrix in matrices for pair in matrix.list_results()):
+        keys = {format_option_key(pair.winner_index), format_option_key(pair.loser_index)}
+        if pair.winner_votes == pair.loser_votes and len(keys.intersection(winner_keys)) == 1:
+            return TieBreak.STRONGEST_PATH
+    return TieBreak.EARLIER_ROUND if winner_keys and tally.uses_earlier_rounds else None
+
+
+def _read_tally(tally: Tally) -> ElectionResult:
     winners = tuple(
         format_option_key(option) for option in tally.elected_and_tied_options if option not in tally.tied_options
     )

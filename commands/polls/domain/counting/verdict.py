@@ -231,7 +231,7 @@ def _reach_verdict(count: _Count, election_result: ElectionResult | None) -> Ver
         if verdict := check(count):
             return verdict
     if election_result is not None:
-        return _make_election_verdict(count, election_result)
+        return replace(_make_election_verdict(count, election_result), tie_break=election_result.tie_break)
     if not count.rules.method.traits.is_decided_by_count:
         return count.make_verdict(ResultReason.NEEDS_DETERMINATION)
     for check in (_check_houses, _check_stakeholder_threshold, _check_votes_in_favor, _check_majority):
