@@ -17,6 +17,7 @@ from commands.digests import services
 from commands.digests.commands import DEFAULT_RECURRENCE
 from storage.digests import schedules, subscriptions
 from storage.digests.schedules import ScheduleAudience
+from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork
 
@@ -44,9 +45,14 @@ def follow_person_timezone(ctx: Context, event: PersonTimezoneChanged) -> None:
 
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:
-    """Yield the digest that members get: that of the channel, or else the weekly one."""
+    """Yield a digest that somebody gets: the channel's, the weekly one, or else the coordinators'."""
     by_audience = {schedule.audience: schedule.series for schedule in schedules.list_schedules(tx, group.id)}
-    if series := by_audience.get(ScheduleAudience.CHANNEL) or by_audience.get(ScheduleAudience.WEEKLY):
+    has_list = any(channel.is_mailing_list for channel in groups.list_channel_addresses(tx, group.id))
+    weekly = (
+        by_audience[ScheduleAudience.WEEKLY] if has_list or subscriptions.has_weekly_readers(tx, group.id) else None
+    )
+    private = by_audience[ScheduleAudience.COORDINATORS] if subscriptions.list_subscriber_ids(tx, group.id) else None
+    if series := by_audience.get(ScheduleAudience.CHANNEL) or weekly or private:
         yield GroupSeries(label=Text("Digest"), series=series, timezone=group.timezone)
 
 

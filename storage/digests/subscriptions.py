@@ -90,12 +90,10 @@ ISSUES_INBOX_QUERY = (
     .where(_IS_OWN_MEMBERSHIP, _RECEIVES_ISSUES, DigestSchedule.audience == ScheduleAudience.COORDINATORS)
 )
 """The inbox query for the issues of the groups that a person coordinates or subscribes to."""
-WEEKLY_INBOX_QUERY = select(Membership).where(
-    _IS_OWN_MEMBERSHIP,
-    IS_EMAIL_ONLY_CONDITION,
-    HAS_JOINED_CONDITION,
-    (IS_COORDINATOR_CONDITION | _RECEIVES_ISSUES).is_not(True),
+_RECEIVES_WEEKLY = sa.and_(
+    IS_EMAIL_ONLY_CONDITION, HAS_JOINED_CONDITION, (IS_COORDINATOR_CONDITION | _RECEIVES_ISSUES).is_not(True)
 )
+WEEKLY_INBOX_QUERY = select(Membership).where(_IS_OWN_MEMBERSHIP, _RECEIVES_WEEKLY)
 """The inbox query for the other memberships of a person without a chat."""
 
 
@@ -109,6 +107,12 @@ def list_issues_for_person(
 ) -> list[tuple[DigestSchedule, DigestIssue]]:
     """List the issues after a given time that a person receives, oldest first, each with its schedule."""
     return list(session.exec(_ISSUES_SINCE, params={"person": person_id, "since": since}))
+
+
+def has_weekly_readers(session: Session, group_id: int) -> bool:
+    """Return whether any of a group's members gets a weekly digest instead of the issues."""
+    query = select(Membership.id).where(Membership.group_id == group_id, ACTIVE_MEMBERSHIP_CONDITION, _RECEIVES_WEEKLY)
+    return session.exec(query.limit(1)).first() is not None
 
 
 def list_weekly_memberships(session: Session, person_id: PersonId, joined_before: datetime) -> list[Membership]:

@@ -95,7 +95,9 @@ def _get_member(ctx: Context, name: str) -> Member:
     person = resolve_person(ctx, name, multiple=False)
     assert isinstance(person, PersonRef), "user groups were not asked for"
     member = memberships.find_member(ctx.tx, person.membership_id) if person.membership_id else None
-    if member is None or not member.is_active:
+    if member and not member.is_active:
+        raise not_found_error(Text("{name} is not an active member. Choose someone else.", name=person.name))
+    if member is None:
         raise not_found_error(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
     return member
 

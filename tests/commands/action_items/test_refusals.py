@@ -16,7 +16,7 @@ async def test_observer_cannot_add_a_note_to_another_members_item(world: World) 
 async def test_creator_cannot_decline_for_the_assignee(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/action add "Buy tea" who:@ben')
-    await assert_refused(ana, "/action decline A-1", "that someone else has assigned to you")
+    await assert_refused(ana, "/action decline A-1", "that are yours to do")
 
 
 async def test_assignee_cannot_cancel_an_item_or_link_it_to_a_poll(world: World) -> None:

@@ -12,7 +12,7 @@ from tests.support.scenarios.read_models import run_query
 async def test_close_without_an_id_explains_a_refusal_only_for_a_sole_poll(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "Tea?"')
-    assert "not responded yet" in (await ana.send("/poll close", expect="refusal")).text
+    assert "unless everybody has voted" in (await ana.send("/poll close", expect="refusal")).text
     await ana.send('/poll "Milk?" binding:no')
     await ana.send('/poll "Sugar?" binding:no')
     await ana.send('/poll "Coffee?"')

@@ -66,11 +66,7 @@ def nominate_member(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
     permissions.require_nominations_open(ctx, poll)
     member = memberships.find_member(tx, person.membership_id) if person.membership_id else None
     if member is None or not member.is_active:
-        text = Text(
-            "{name} is not a member of {group}. Only members can be nominated.",
-            name=person.name,
-            group=ctx.group.name,
-        )
+        text = Text("{name} is not an active member. Choose someone else.", name=person.name)
         raise invalid_argument_error("who", text)
     election = elections.get_for_poll(tx, poll)
     nominee = selectors.find_candidate(elections.list_candidates_for_poll(tx, poll), member.participant_number)

@@ -26,6 +26,12 @@ class BallotExport:
     tally: Tally
 
 
+def can_export_ballots(rules: PollRules) -> bool:
+    """Return whether a poll is ranked, counts every ballot, and lets members see them."""
+    is_visible = not rules.is_secret or rules.publishes_anonymous_ballots
+    return rules.method is VotingMethod.RANKED and is_visible and not rules.max_votes_per_affiliation
+
+
 def export_ballots(
     short_id: str,
     question: str,
@@ -46,7 +52,7 @@ def export_ballots(
         The export, or None if the poll uses another method, has an affiliation cap, or has only abstentions.
     """
     cast = [(name, choice, number) for name, choice, number in votes if choice not in ("", ABSTAIN)]
-    if rules.method is not VotingMethod.RANKED or rules.max_votes_per_affiliation or not cast:
+    if not (cast and can_export_ballots(rules)):
         return None
     ranking_counts = Counter[str]()
     for _, choice, number in cast:

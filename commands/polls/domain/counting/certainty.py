@@ -18,6 +18,11 @@ because no single ballot is the worst case.
 """
 
 
+def can_become_certain(rules: PollRules) -> bool:
+    """Return whether a result under these rules can be called certain while votes are missing."""
+    return rules.method in _SUPPORTED_METHODS and not (rules.is_secret or rules.max_votes_per_affiliation)
+
+
 def is_result_certain(
     rules: PollRules,
     options: Sequence[str],
@@ -29,7 +34,7 @@ def is_result_certain(
 
     Always false for secret polls, polls with an affiliation cap, and methods other than vote and choice.
     """
-    if rules.method not in _SUPPORTED_METHODS or rules.is_secret or rules.max_votes_per_affiliation:
+    if not can_become_certain(rules):
         return False
     missing = [
         (

@@ -73,7 +73,7 @@ async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quo
     await ana.send('/member remove @eve "Left the ministry"')
     await fay.send('/away until:"in 30 days"')
     await gil.send('/away until:"in 2 days"')
-    assert "1 person has not responded yet." in (await ana.send("/poll close P-1", expect="refusal")).text, (
+    assert "unless everybody has voted" in (await ana.send("/poll close P-1", expect="refusal")).text, (
         "he is back in time"
     )
     card = (await gil.click("Yes", on="P-1")).get_post()

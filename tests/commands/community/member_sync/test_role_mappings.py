@@ -106,7 +106,7 @@ async def test_member_without_the_role_is_not_awaited_but_stays_on_the_roll(worl
     await ben.remove_platform_role("@ngo")
     assert "Everyone has responded." in (await ana.send("/poll remind P-2", expect="refusal")).text
     await ben.add_platform_role("@ngo")
-    assert "1 person has not responded yet." in (await ana.send("/poll close P-2", expect="refusal")).text
+    assert "unless everybody has voted" in (await ana.send("/poll close P-2", expect="refusal")).text
     assert read_turnout((await ben.click("Yes", on="P-2")).get_post()) == (2, 2)
 
 

@@ -54,7 +54,7 @@ async def test_invalid_nominations_are_rejected(world: World, steering_group: li
     await ben.send("/election nominate @chi")
     assert "already been nominated" in await read_refusal(eve, "/election nominate @chi")
     assert "already a candidate" in await read_refusal(ben, "/election nominate @dan")
-    assert "not a member" in await read_refusal(ben, "/election nominate P-2 @zoe")
+    assert "not an active member" in await read_refusal(ben, "/election nominate P-2 @zoe")
     assert "more senior role" in await read_refusal(ben, "/election nominate @ana")
     await advance_past_poll(world)
     assert "This poll is no longer open. It closed Mon 28 Dec" in await read_refusal(ben, "/election nominate P-2 @eve")
