@@ -10,13 +10,15 @@ and then its rows. On Tuesday 1 December 2026, the group Harmattan has:
 - Kaja, who has been invited by email, and the card of P-3, which is still in the outbox.
 
 `notifications.json` has Kaja's cookie, and the links of three later emails. She had accepted, and been given A-1.
+`backup.db.xz` is a backup of that moment. `export.db.xz` was made a week later, once the secret ballot had closed.
 """
 
 from __future__ import annotations
 
 import json
+import lzma
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from hashlib import sha256
 from pathlib import Path
 from typing import Any
@@ -25,9 +27,12 @@ import pytest
 import sqlalchemy as sa
 from alembic import command
 
+from bot.app.restore import restore_backup, stage_backup
 from bot.contracts.interactions import RequestSource
 from bot.framework.payloads import decode_payload
+from bot.system import VirtualClock
 from storage.db.database import MIGRATIONS_DIR, Database
+from storage.services.group_export import import_group
 from storage.services.migrate import make_alembic_config, migrate_database
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor
@@ -37,12 +42,61 @@ from tests.support.web.site import WebPage, open_site
 SAVED_DATA = Path(__file__).parents[1] / "data/0.4.0"
 RELEASED_MIGRATIONS = {"0016_create_the_schema.py": "2e839807dc67c728801cf79dd838a38d45a95fbb89bcc91b73310aceac73f0d1"}
 """The SHA-256 checksum of each migration that has been released."""
+TRANSFER_KEY = "key-Fj_GiSaYCRFa4osUZScITA"
+EXPORTED_AUDIT_HEAD = "26-385f0141f561e9a77c85e5fb8a60dcaf9f60ab642a7d20482e27d0c0c01d066f"
 
 
 def test_released_migrations_never_change() -> None:
     for name, checksum in RELEASED_MIGRATIONS.items():
         source = (MIGRATIONS_DIR / name).read_text(encoding="utf-8")
         assert sha256(source.encode()).hexdigest() == checksum, f"Revert {name}, and add a new migration instead."
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_backup_of_0_4_0_is_restored(empty_database_url: str, tmp_path: Path) -> None:
+    sent = json.loads((SAVED_DATA / "sent.json").read_bytes())
+    now = datetime.fromisoformat(sent["saved_at"]) + timedelta(days=1)
+    database = Database(empty_database_url)
+
+    if database.is_sqlite:
+        with stage_backup(unpack_saved_file("backup.db", tmp_path), database, tmp_path / "replaced") as url:
+            await restore_backup(url, None, VirtualClock(now))
+    else:
+        load_saved_database(database)  # PostgreSQL's backup is a dump of these rows.
+        migrate_database(database, now)
+        await restore_backup(empty_database_url, None, VirtualClock(now))
+
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
+        ben, cleo = site.world.get_actors("ben", "cleo")
+        assert "The figures are old." in (await ben.send("/poll show P-1")).text
+        for voter in (ben, cleo):  # The secret ballot has started again.
+            await voter.send("/vote P-2 Lima")
+        await site.world.advance(days=7)
+        assert "✓ Lima" in (await ben.send("/poll show P-2")).text
+        await assert_verified(site.world)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_export_of_0_4_0_is_imported(empty_database_url: str, tmp_path: Path) -> None:
+    new_key = "the-key-of-the-server-to-which-the-group-moves"
+
+    group = import_group(
+        unpack_saved_file("export.db", tmp_path),
+        Database(empty_database_url),
+        transfer_key=TRANSFER_KEY,
+        secret_key=new_key,
+        on_progress=lambda done, total: None,
+    )
+
+    assert group.audit_head == EXPORTED_AUDIT_HEAD
+    now = datetime.fromisoformat("2026-12-08T12:00Z")
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=new_key) as site:
+        assert "Accra. 2 votes." in (await site.world.get_actor("ben").send("/poll show P-2")).text
+        week = await site.world.advance(days=7)
+        assert "cleo (private sector) facilitates" in "\n".join(week.channel_posts)
+        await assert_verified(site.world)
 
 
 @pytest.mark.ci
@@ -111,6 +165,12 @@ async def click_button(actor: Actor, payload: str) -> None:
     path, arguments = decode_payload(payload)
     click = replace(actor.make_request(""), source=RequestSource.CLICK, path=path, arguments=arguments)
     await actor.submit_request(click)
+
+
+def unpack_saved_file(name: str, folder: Path) -> Path:
+    file = folder / name
+    file.write_bytes(lzma.decompress((SAVED_DATA / f"{name}.xz").read_bytes()))
+    return file
 
 
 def load_saved_database(database: Database) -> None:
