@@ -15,8 +15,10 @@ MAX_LOCK_WAIT = timedelta(seconds=10)
 MAX_IDLE_TIME = timedelta(seconds=45)
 """How long a transaction may wait for its instance's next statement, before PostgreSQL ends it."""
 
-_SET_TIMEOUTS = sa.text(
-    "SELECT set_config('lock_timeout', :lock, true), set_config('idle_in_transaction_session_timeout', :idle, true)"
+_SELECT_VERSION = "SELECT version_num FROM alembic_version"
+_SELECT_VERSION_AND_SET_TIMEOUTS = sa.text(
+    f"SELECT ({_SELECT_VERSION}),"
+    " set_config('lock_timeout', :lock, true), set_config('idle_in_transaction_session_timeout', :idle, true)"
 )
 _STALLED_TRANSACTIONS = (
     sa.select(sa.column("pid", sa.Integer))
@@ -29,10 +31,15 @@ _STALLED_TRANSACTIONS = (
 """The writing transactions that have been waiting for their client for longer than `age`."""
 
 
-def set_timeouts(connection: sa.Connection, lock_wait: timedelta) -> None:
-    """Limit how long the current transaction waits for each lock, and for this instance. SQLite needs neither."""
-    if connection.dialect.name == "postgresql":
-        connection.execute(_SET_TIMEOUTS, {"lock": _format_timeout(lock_wait), "idle": _format_timeout(MAX_IDLE_TIME)})
+def prepare_transaction(connection: sa.Connection, lock_wait: timedelta) -> str:
+    """Limit how long the current transaction waits for each lock and for this instance, and return the schema version.
+
+    One statement does both, which saves every transaction a round trip. SQLite needs no limits.
+    """
+    if connection.dialect.name == "sqlite":
+        return str(connection.connection.execute(_SELECT_VERSION).fetchone()[0])
+    limits = {"lock": _format_timeout(lock_wait), "idle": _format_timeout(MAX_IDLE_TIME)}
+    return str(connection.scalar(_SELECT_VERSION_AND_SET_TIMEOUTS, limits))
 
 
 def _format_timeout(timeout: timedelta) -> str:
