@@ -103,6 +103,11 @@ class _CommandContext(Protocol):
     def group(self) -> GroupProfile: ...
 
 
+def make_notice_key(group_id: int, seq: int) -> str:
+    """Return the entity key of the notices of the audit entry `seq`."""
+    return f"{group_id}/{seq}"
+
+
 def add_change_notice(
     ctx: _CommandContext,
     seq: int,
@@ -134,7 +139,7 @@ def add_change_notice(
     )
     session.exec(delete(ChangeNotice).where(*expired))
     notice = {
-        "entity_key": announcement or f"{group_id}/{seq}",
+        "entity_key": announcement or make_notice_key(group_id, seq),
         "group_id": group_id,
         "seq": seq,
         "title": title,
@@ -162,7 +167,7 @@ def retract_change_notice(session: Session, group_id: int, seq: int, now: dateti
 
     The notices of people who have not been notified yet are deleted, so they hear of neither.
     """
-    is_about = col(ChangeNotice.entity_key) == f"{group_id}/{seq}"
+    is_about = col(ChangeNotice.entity_key) == make_notice_key(group_id, seq)
     was_notified = sa.exists().where(
         col(NotifiedItem.person_id) == ChangeNotice.person_id,
         col(NotifiedItem.entity_key) == ChangeNotice.entity_key,
@@ -175,7 +180,7 @@ def retract_change_notice(session: Session, group_id: int, seq: int, now: dateti
 
 def delete_notices_of_entry(session: Session, group_id: int, seq: int) -> None:
     """Delete everybody's notice of the audit entry `seq`, so that its text is no longer shown or sent."""
-    session.exec(delete(ChangeNotice).where(col(ChangeNotice.entity_key) == f"{group_id}/{seq}"))
+    session.exec(delete(ChangeNotice).where(col(ChangeNotice.entity_key) == make_notice_key(group_id, seq)))
 
 
 def delete_change_notices(

@@ -70,6 +70,52 @@ async def test_poll_that_closed_after_the_backup_resumes_and_its_voters_are_told
         await assert_verified(world)
 
 
+@pytest.mark.parametrize(("hours", "time"), [(30, "Fri 4 15:00"), (62, "Sat 5 23:00")])
+async def test_all_voters_hear_of_a_restore_together_and_in_one_message(tmp_path: Path, hours: int, time: str) -> None:
+    async with open_chat_and_email_world(f"sqlite:///{tmp_path / 'tea.db'}", START) as tea:
+        world = tea.world
+        ana, ben, cleo, dan = await create_group(world, members=dict.fromkeys(("ana", "ben", "cleo", "dan"), CIVIL))
+        await tea.publish_page("ana", "tea")
+        await tea.invite("ana", "eve")
+        await tea.invite("ana", "fay")
+        await tea.invite("ana", "ivo", accepts=False)
+        await ben.send("/settings messages:weekly")
+        await cleo.send("/settings zone:Tokyo")
+        await tea.send("fay", '/poll "Green tea?" closes:"in 20 days"')
+        await ana.send('/poll "Who leads?" Ada, Bob votes:secret binding:yes closes:"in 20 days"')
+        await ana.send('/poll "Which cake?" Plum, Lemon closes:"in 20 days"')
+        await ana.send('/agreed "Rent the hall" today present:all')
+        for name in ("ben", "dan", "eve"):
+            await tea.send(name, "/vote P-1 yes")
+        await dan.send('/member away until:"in 30 days"')
+        await world.advance(days=2)
+        await ana.send('/call "Draft" asks:comments closes:"in 20 days"')
+        backup = create_backup(world)
+        await world.advance(hours=hours)
+
+        await restore_from_backup(world, backup)
+        await world.advance(days=1)
+
+        for name in ("ana", "ben", "cleo", "dan", "eve", "fay", "ivo"):
+            assert tea.list_times(name, "A server failure") == [time], name
+            (message,) = tea.list_messages(name, "A server failure")
+            assert message.text.count("A server failure") == (4 if name == "ivo" else 5), "invitees do not comment"
+
+
+async def test_invitee_who_has_had_the_email_of_the_day_hears_of_a_restore_the_next_day(tmp_path: Path) -> None:
+    async with open_chat_and_email_world(f"sqlite:///{tmp_path / 'tea.db'}", START) as tea:
+        ana, _ = await create_group(tea.world, members=dict.fromkeys(("ana", "ben"), CIVIL))
+        await tea.publish_page("ana", "tea")
+        await tea.invite("ana", "ivo", accepts=False)
+        await ana.send('/poll "Green tea?" closes:"in 20 days"')
+        await tea.world.advance(days=1, hours=1)
+
+        await restore_from_backup(tea.world, create_backup(tea.world))
+        await tea.world.advance(days=3)
+
+        assert tea.list_times("ivo", "Green tea?") == ["Wed 2 09:00", "Thu 3 09:00"]
+
+
 async def test_restore_reverts_offices_and_memberships(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *others = steering_group
     backup = create_backup(world)

@@ -257,6 +257,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, *, has_page
         version=make_version(notice.is_undone),
         policy=policy,
         expires_at=notice.deadline,
+        restored_at=notice.created_at if kind == PollAudit.RESUMED else None,
         sender_number=notice.entry.actor_number,
     )
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from datetime import datetime
 
 from bot.domain.polls.poll_rules import PollRestore
 from bot.i18n import Bold, ShortDateTime, Text
+from bot.ids import PersonId
 from bot.rendering.phrases import ensure_full_stop, join_sentences
 from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
@@ -13,7 +15,7 @@ from commands.polls.domain.periods import MIN_TIME_OPEN_AFTER_LOST_VOTES
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import keep_open_for
 from commands.polls.views.edit_notices import format_restore_notice
-from storage.account import change_notices, delivery_log
+from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import PollAudit
 from storage.members import memberships
 from storage.polls import ballots, participation, secret_ballots
@@ -29,7 +31,8 @@ def resume_poll(ctx: Context, poll: Poll, backup_made_at: datetime) -> None:
     """
     poll.restore = PollRestore(backup_made_at, ctx.now)
     if poll.visibility == VoteVisibility.SECRET:
-        restart_secret_ballot(ctx, poll)
+        _discard_secret_ballots(ctx, poll)
+        _notify_roll(ctx, poll)
         return
     facts = keep_open_for(ctx, poll, MIN_TIME_OPEN_AFTER_LOST_VOTES)
     seq = log_poll_event(ctx, poll, PollAudit.RESUMED, None, facts)
@@ -42,10 +45,15 @@ def resume_poll(ctx: Context, poll: Poll, backup_made_at: datetime) -> None:
 
 def restart_secret_ballot(ctx: Context, poll: Poll) -> None:
     """Delete a secret poll's ballots, extend it if necessary, and ask its voters to vote again."""
+    _discard_secret_ballots(ctx, poll)
+    person_ids = participation.list_roll_person_ids(ctx.tx, poll.id)
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now, repeat=poll.key)
+
+
+def _discard_secret_ballots(ctx: Context, poll: Poll) -> None:
     facts = keep_open_for(ctx, poll, MIN_TIME_OPEN_AFTER_LOST_VOTES)
     secret_ballots.restart_with_new_secret(ctx.tx, poll.id, ctx.generate_key())
     log_poll_event(ctx, poll, PollAudit.RESTARTED, None, facts, change=PollChangeKind.RENEWED)
-    _notify_roll(ctx, poll)
 
 
 def _notify_members(ctx: Context, poll: Poll, seq: int) -> None:
@@ -55,8 +63,15 @@ def _notify_members(ctx: Context, poll: Poll, seq: int) -> None:
     headline = serialize_text(join_sentences(deadline, format_restore_notice(poll)))
     person_ids = memberships.list_active_person_ids(ctx.tx, poll.group_id)
     change_notices.add_change_notice(ctx, seq, poll.question, person_ids, headline=headline, deadline=poll.closes_at)
+    _announce_loss(ctx, change_notices.make_notice_key(poll.group_id, seq), person_ids)
 
 
 def _notify_roll(ctx: Context, poll: Poll) -> None:
-    person_ids = participation.list_roll_person_ids(ctx.tx, poll.id)
-    delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now, repeat=poll.key)
+    _announce_loss(ctx, poll.key, participation.list_roll_person_ids(ctx.tx, poll.id))
+
+
+def _announce_loss(ctx: Context, key: str, person_ids: Collection[PersonId]) -> None:
+    # Batch jobs would request each poll's repeat at another moment, and people would get a message for each.
+    for person_id in person_ids:
+        notifications.request_repeat_notification(ctx.tx, person_id, key, ctx.now)
+    delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
