@@ -80,6 +80,8 @@ class AssigneeStatus(StrEnum):
     """They volunteered, and the displaced holder took it back."""
     OVERRIDDEN = "overridden"
     """A coordinator chose somebody else."""
+    REPLANNED = "replanned"
+    """They had not answered when an earlier turn changed hands, and the order then chose somebody else."""
     UNAVAILABLE = "unavailable"
     """They are away, cannot be reached, or do not take part any more."""
 

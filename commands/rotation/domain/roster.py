@@ -18,6 +18,7 @@ class Duty(NamedTuple):
     rotation_id: int
     role: str
     ends_at: datetime
+    holder_numbers: frozenset[ParticipantNumber]
     serving_numbers: frozenset[ParticipantNumber]
     """Its holders, if it is running."""
     involved_numbers: frozenset[ParticipantNumber]
@@ -65,6 +66,7 @@ def make_duty(turn: Turn) -> Duty:
         rotation_id=turn.rotation_id,
         role=turn.rotation.role,
         ends_at=turn.ends_at,
+        holder_numbers=frozenset(turn.holder_numbers),
         serving_numbers=frozenset(turn.holder_numbers) if turn.state == TurnStatus.RUNNING else frozenset(),
         involved_numbers=frozenset(involved),
         revision=(turn.calendar_sequence, turn.swap_partner_number, turn.rotation.holders_per_turn, answers),

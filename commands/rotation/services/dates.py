@@ -86,7 +86,8 @@ def _list_periods(
     horizon = max(kept, default=now)
     periods: list[TurnPeriod] = []
     future_count = 0
-    for period in schedule.iterate_periods(earliest):
+    offered_starts = {turn.starts_at for turn in future if turn.state == TurnStatus.ASSIGNED}
+    for period in schedule.iterate_periods(earliest, offered_starts):
         periods.append(period)
         future_count += period.starts_at > now
         notice_start = get_notice_start(period.starts_at, schedule.timezone, schedule.holidays)
@@ -118,8 +119,11 @@ def start_omitted_turn(ctx: Context, state: RotationState) -> None:
     first = schedule.series.find_first(schedule.timezone)
     if state.rotation.follows_meetings or first is None or first > ctx.now or not schedule.includes(ctx.now):
         return
+    today = schedule.get_day(ctx.now)
     rest = schedule.make_period(ctx.now)
-    if schedule.is_skipped(rest) or schedule.get_day(rest.ends_at) == schedule.get_day(ctx.now):
+    if schedule.is_skipped(rest) or schedule.get_day(rest.ends_at) == today:
+        return
+    if not (schedule.has_working_day(rest) or schedule.series.has_occurrence_on(today, schedule.timezone)):
         return
     turn = next((turn for turn in state.turns if turn.is_unfinished and rest.get_overlap(turn)), None)
     if turn is None:

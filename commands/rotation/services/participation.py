@@ -12,7 +12,7 @@ from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.rotation import permissions
 from commands.rotation.domain.changes import OptOutChange
-from commands.rotation.domain.confirmation import list_unable_holders
+from commands.rotation.domain.confirmation import has_plain_role, list_unable_holders
 from commands.rotation.selectors import entities
 from commands.rotation.services import planning
 from commands.rotation.views import overview
@@ -62,13 +62,15 @@ def override_turn(ctx: Context, turn: Turn, who: PersonRef, replaces: PersonRef 
         planning.mark_planned_turn_as_assigned(ctx, turn)
         for holder in former:
             turns.release_assignee(ctx.tx, turn, holder, AssigneeStatus.OVERRIDDEN, ctx.now)
-        turn.add_assignment(member.as_turn_holder, _get_initial_status(ctx, member.participant_number), ctx.now)
+        turn.add_assignment(member.as_turn_holder, _get_initial_status(ctx, turn, member), ctx.now)
     return override
 
 
-def _get_initial_status(ctx: Context, number: ParticipantNumber) -> AssigneeStatus:
-    is_own = number == ctx.membership.participant_number
-    return AssigneeStatus.CONFIRMED if is_own else AssigneeStatus.AWAITING_CONFIRMATION
+def _get_initial_status(ctx: Context, turn: Turn, member: PoolMember) -> AssigneeStatus:
+    """Return whether a coordinator's choice awaits an answer. For a plain role, it does not if none can come."""
+    is_own = member.participant_number == ctx.membership.participant_number
+    is_settled = is_own or (has_plain_role(turn.rotation) and not member.is_reachable)
+    return AssigneeStatus.CONFIRMED if is_settled else AssigneeStatus.AWAITING_CONFIRMATION
 
 
 def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
@@ -80,7 +82,8 @@ def undo_override(ctx: Context, saved: TurnOverride) -> Turn:
     turn = ctx.tx.get_one(Turn, saved.turn_id)
     permissions.require_unfinished_turn(ctx, turn)
     holder = turn.find_holder(saved.new_number)
-    if holder is None or holder.state != _get_initial_status(ctx, saved.new_number):
+    chosen = pools.find_pool_member(ctx.tx, turn.rotation, ctx.now, saved.new_number)
+    if holder is None or chosen is None or holder.state != _get_initial_status(ctx, turn, chosen):
         raise undo_conflict_error()
     person_id = notifications.find_participant_person_id(ctx.tx, turn.group_id, saved.new_number)
     has_heard = person_id is not None and any(

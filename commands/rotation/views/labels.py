@@ -11,7 +11,7 @@ from bot.blocks import Button
 from bot.framework.calls import button_for, unparsed
 from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, StakeholderName, Text, join_and, to_text, verbatim_text
 from bot.ids import ParticipantNumber
-from bot.rendering.phrases import join_sentences, with_label
+from bot.rendering.phrases import join_sentences, join_with_overflow_count, with_label
 from bot.rendering.role_labels import capitalize_first
 from commands.rotation.commands import (
     ConfirmTurn,
@@ -31,6 +31,9 @@ from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.schedule import get_last_day
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignment, TurnStatus
+
+_MAX_EXCLUDED_NAMES = 10
+ONLY_VOTERS_TAKE_PART = Text("Only voting members can take part in the rotation.")
 
 
 def format_names(holders: Sequence[TurnAssignment]) -> LazyText:
@@ -141,6 +144,26 @@ def format_pinned_card_line(turn: Turn) -> LazyText:
 def format_next_facilitator(turn: Turn) -> LazyText:
     """Format who holds the upcoming turn of a facilitator."""
     return Text("Next facilitator: {name}", name=format_holders(turn.holders))
+
+
+def format_unreachable(names: Sequence[str]) -> LazyText:
+    """Say that some members get no turns, because they would not hear of them."""
+    return Plural(
+        "{names} cannot be reached by chat or email, and so gets no turns.",
+        "{names} cannot be reached by chat or email, and so get no turns.",
+        n=len(names),
+        names=join_with_overflow_count(names, _MAX_EXCLUDED_NAMES),
+    )
+
+
+def format_without_vote(names: Sequence[str]) -> LazyText:
+    """Say that some members get no turns, because they cannot vote."""
+    return Plural(
+        "{names} has no vote, and so gets no turns.",
+        "{names} have no vote, and so get no turns.",
+        n=len(names),
+        names=join_with_overflow_count(names, _MAX_EXCLUDED_NAMES),
+    )
 
 
 def format_newcomer_wait(name: str, waits_until: datetime) -> Text:

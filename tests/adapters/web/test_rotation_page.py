@@ -96,3 +96,16 @@ async def test_member_volunteers_and_the_holder_can_keep_the_turn(site: Site, an
         await journey.press("Volunteer")
         await expect(journey.toast).to_contain_text("Undo")
     assert "Keep my turn" in await fetch_page_as(site.world.get_actor("ben"), PATH)
+
+
+async def test_observer_is_named_in_the_preview_and_can_be_assigned(
+    site: Site, ana: WebClient, browser: Browser
+) -> None:
+    await site.world.get_actor("ana").send('/member add @finn "private sector" role:observer')
+    async with open_journey(browser, ana, "/harmattan/ask/rotation.create", scripts=False) as journey:
+        await expect(journey.page.locator("#preview")).to_contain_text("finn has no vote")
+    async with open_journey(browser, ana, "/harmattan/T-1", scripts=False) as journey:
+        await journey.press("Assign turn")
+        await journey.page.get_by_label("Who?").select_option(label="finn")
+        await journey.press("Save")
+    assert "Decline" in await fetch_page_as(site.world.get_actor("finn"), PATH)

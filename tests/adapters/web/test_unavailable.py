@@ -54,5 +54,5 @@ async def test_turn_is_offered_only_to_those_who_can_take_it(site: Site, ana: We
     page = await ana.get("/harmattan/T-1")
     assert list_people(await ana.click("Hand over turn", page)) == ["ben"]
     assignment = await ana.click("Assign turn", page)
-    assert list_people(assignment) == ["ben", "cleo", "nobody"]
+    assert list_people(assignment) == ["ben", "cleo", "eva", "nobody"]
     assert list_people(assignment, "replaces") == ["ana"]

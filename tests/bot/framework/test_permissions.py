@@ -118,7 +118,8 @@ async def test_staff_can_coordinate_without_a_vote(world: World) -> None:
         await member.send("/member join civil society")
     turns = await sec.send('/rotation create "facilitator" "every monday"')
     assert turns.error_code is None
-    assert "sec" not in turns.text
+    assert "· sec" not in turns.text
+    assert "sec has no vote" in turns.text
     assert read_turnout((await sec.send('/poll "Tea?"')).get_post()) == (0, 2)
     refused = await sec.click("Yes", expect="refusal")
     assert refused.text == "You do not have voting rights in this group, but you can add a comment.\n[1] Add a comment"

@@ -225,6 +225,29 @@ def test_regions_alternate_within_a_stakeholder_group() -> None:
     assert count == {1: 20, 2: 10, 3: 10}
 
 
+@settings(max_examples=15)
+@given(GROUP_SIZES, SEEDS, st.data())
+def test_regions_change_no_turn_until_a_whole_group_has_stated_them(
+    sizes: list[int], seed: str, data: st.DataObject
+) -> None:
+    people = make_pool(*sizes)
+    silent = {member.stakeholder_id: member for member in people}.values()
+    regions = st.sampled_from(["Africa", "Asia", ""])
+    stated = [member if member in silent else member._replace(region=data.draw(regions)) for member in people]
+    options = OrderOptions(tiebreak_seed=seed)
+
+    def foresee(pool: list[PoolMember]) -> tuple[list[int], list[int]]:
+        holders: list[int] = [slot.holders[0].participant_number for slot in simulate_turns(pool, options, 30)]
+        return holders, [estimate_turns_before(pool, options, [], member) for member in pool]
+
+    assert foresee(stated) == foresee(people)
+
+
+def test_regions_alternate_although_another_stakeholder_group_has_stated_none() -> None:
+    people = [make_member(1, 1, "Africa"), make_member(2, 1, "Europe"), make_member(3, 1, "Europe"), make_member(4, 2)]
+    assert count_by_member(simulate_turns(people, OrderOptions(), 16)) == {1: 4, 2: 2, 3: 2, 4: 8}
+
+
 # Newcomers
 
 
@@ -464,6 +487,23 @@ def test_turn_starts_on_the_day_after_a_holiday(last_paused_day: int, first_day:
     assert first.starts_at == START.replace(day=first_day)
 
 
+@pytest.mark.parametrize(("timezone", "weekend"), [("UTC", {5, 6}), ("Africa/Cairo", {4, 5})])
+@settings(max_examples=30)
+@given(weekday=st.integers(0, 6), length=st.integers(1, 20))
+def test_rest_of_a_turn_starts_only_if_it_has_a_working_day(
+    timezone: str, weekend: set[int], weekday: int, length: int
+) -> None:
+    first_day = date(2026, 12, 7 + weekday)
+    back = first_day + length * DAY
+    rest = [back + days * DAY for days in range(-length % 7)]
+    series = Series(parse_recurrence(f"every {first_day:%A} 14:00"), first_day)
+    schedule = TurnSchedule(series, timezone, (DayRange(first_day, back - DAY),))
+
+    starts_on = schedule.get_day(next(schedule.iterate_periods(START)).starts_at)
+
+    assert starts_on == (back if {day.weekday() for day in rest} - weekend else back + len(rest) * DAY)
+
+
 # A chosen order, and hand-overs
 
 
@@ -478,7 +518,9 @@ def test_listed_people_serve_in_their_order(people: list[PoolMember], holders: i
 
 @settings(max_examples=30)
 @given(sizes=GROUP_SIZES, seed=SEEDS, count=st.integers(1, 12), is_listed=st.booleans())
-def test_relieved_member_is_never_next(sizes: list[int], seed: str, count: int, *, is_listed: bool) -> None:
+def test_stand_in_is_never_next_and_the_relieved_member_only_in_a_pair(
+    sizes: list[int], seed: str, count: int, *, is_listed: bool
+) -> None:
     people = make_pool(1, *sizes)
     listed = tuple(member.participant_number for member in people) if is_listed else ()
     options = OrderOptions(tiebreak_seed=seed, listed_numbers=listed)
@@ -486,7 +528,26 @@ def test_relieved_member_is_never_next(sizes: list[int], seed: str, count: int, 
     number = given_up.holders[0].participant_number
     past.append(PastTurn(given_up.starts_at, following.holders, HolderChanges((number,), frozenset({number}))))
     (planned,) = plan_turns(people, options, past, [FutureTurn(starts_at=following.starts_at)])
-    assert planned.holders != given_up.holders
+    assert planned.holders != following.holders
+    assert planned.holders != given_up.holders or len(people) == 2
+
+
+@settings(max_examples=40)
+@given(size=st.integers(2, 6), count=st.integers(1, 12), distance=st.integers(0, 4), is_listed=st.booleans())
+def test_stand_in_serves_again_only_after_everybody_else(
+    size: int, count: int, distance: int, *, is_listed: bool
+) -> None:
+    people = make_pool(*[1] * size)
+    options = OrderOptions(listed_numbers=tuple(member.participant_number for member in people) if is_listed else ())
+    planned = simulate_turns(people, options, count + size)
+    *past, given_up = planned[:count]
+    stand_in = planned[count + distance % (size - 1)].holders
+    number = given_up.holders[0].participant_number
+    past.append(PastTurn(given_up.starts_at, stand_in, HolderChanges((number,), frozenset({number}))))
+
+    following = [slot.holders for slot in continue_turns(people, options, past, 3 * size)[count:]]
+
+    assert len(set(following[: following.index(stand_in)])) == size - 1
 
 
 @given(sizes=GROUP_SIZES, seed=SEEDS)

@@ -367,7 +367,7 @@ async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: ChatAndEm
     await tea.send("ana", '/rotation create "facilitator" "every monday 9:00"')
     order = (await tea.send("ana", "/rotation show section:order")).text
     assert [f": {name} (" in order for name in ("eve", "fay", "gus", "hal")] == [True, False, False, False], order
-    assert "gus cannot be reached" in order
+    assert "gus and hal cannot be reached" in order
     await tea.send("gus", "/settings messages:daily")
     assert ": gus (" in (await tea.send("ana", "/rotation show section:order")).text
 
