@@ -159,8 +159,8 @@ async def test_overdue_item_is_news_only_once(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/action "Draft" @ana tomorrow')
     (digest,) = list_digests(await world.advance(days=21))
-    for text in (digest, (await ana.send("/digest show")).text):
-        assert text.count("Draft") == 1
+    assert digest.count("Draft") == 1
+    assert "1 action item is over two weeks overdue" in (await ana.send("/digest show")).text
 
 
 async def test_digest_reports_progress(world: World) -> None:

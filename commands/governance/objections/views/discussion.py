@@ -12,7 +12,13 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder
 from commands.common.delivery import policies
-from commands.governance.objections.commands import DeleteComment, EditComment, ReplyToComment, ShowObjection
+from commands.governance.objections.commands import (
+    DeleteComment,
+    EditComment,
+    ListComments,
+    ReplyToComment,
+    ShowObjection,
+)
 from commands.governance.objections.domain import DiscussionCommentPosted
 from commands.governance.objections.views import cards, public_comments
 from storage.objections.objections import Objection, ObjectionStatus
@@ -66,6 +72,7 @@ def make_inbox_item(comment: Objection) -> InboxItem:
         policy=policies.PUBLIC_NOTICE,
         short_id=comment.short_id,
         poll_short_id=comment.poll.short_id,
+        comments_button=button_for(Text("View comments"), partial(ListComments, poll=comment.poll), comment.group_id),
     )
 
 
