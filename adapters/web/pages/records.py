@@ -3,7 +3,7 @@
 from adapters.web.pages import GROUP, Page
 
 PAGES = (
-    Page(GROUP + "/decisions", "decisions/list.html", {"decisions": "decisions"}, {"pending": "decisions/pending"}),
+    Page(GROUP + "/decisions", "decisions/list.html", {"decisions": "decisions"}, {"not_final": "decisions/pending"}),
     Page(
         GROUP + "/audit",
         "audit/list.html",

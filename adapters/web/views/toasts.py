@@ -9,7 +9,7 @@ from bot.blocks import Button, Heading, Paragraph, StatusLine, list_warnings
 from bot.contracts.interactions import Reply, UserLocale
 from bot.framework.drafts import find_undo_button
 from bot.frozen import frozen
-from bot.i18n import Bold, LazyText, Text, TextArg, to_text
+from bot.i18n import Bold, LazyText, Plural, Text, TextArg, to_text
 from bot.rendering.formatter import PlainMarkup, format_text
 
 MAX_TOAST_WORDS: Final = 5
@@ -53,19 +53,22 @@ def make_toast(reply: Reply, audit_description: Text | None, row_id: str) -> Toa
 
 def _is_promise(text: TextArg) -> bool:
     opening = _find_opening(text)
-    return opening is not None and opening.source.endswith(" by {time}.")
+    return isinstance(opening, Text) and opening.source.endswith(" by {time}.")
 
 
-def _find_short_opening(text: TextArg | None) -> Text | None:
-    """Return the message with which a text begins, if its first sentence is short and has no arguments."""
+def _find_short_opening(text: TextArg | None) -> LazyText | None:
+    """Return the message with which a text begins, if its first sentence is short, and at most has a count."""
     opening = _find_opening(text)
-    sentence = _SENTENCE_END.split(opening.source)[0] if opening else ""
+    if opening is None:
+        return None
+    source = opening.plural.replace("{n}", "") if isinstance(opening, Plural) else opening.source
+    sentence = _SENTENCE_END.split(source)[0]
     return opening if "{" not in sentence and len(sentence.split()) <= MAX_TOAST_WORDS else None
 
 
-def _find_opening(text: TextArg | None) -> Text | None:
+def _find_opening(text: TextArg | None) -> LazyText | None:
     if isinstance(text, Bold):
         return _find_opening(text.content)
     if isinstance(text, Text) and (joined := _ONLY_PLACEHOLDERS.fullmatch(text.source)):
         return _find_opening(text.args[joined[1]])
-    return text if isinstance(text, Text) else None
+    return text if isinstance(text, Text | Plural) else None

@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Final
 
+from bot.blocks import ButtonStyle
 from bot.domain.schemas import PAGE_SIZE, CursorPage
 from bot.errors import not_found_error
-from bot.framework.permissions import list_unavailable_actions, make_button_filter
+from bot.framework.calls import button_for
+from bot.framework.permissions import list_allowed_actions, list_unavailable_actions, make_button_filter
 from bot.framework.resources import Mutation, Query, WebhookEventType, make_action
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.decisions import commands, permissions, schemas
 from commands.governance.decisions.schemas import DecisionFilters, DecisionListItem
 from commands.governance.decisions.selectors import available_buttons, entities
+from commands.polls.commands.recording import RecordDecision
 from commands.polls.commands.viewing import ShowPoll
-from commands.polls.schemas import OpenPollSummary
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
 from commands.polls.selectors.read_models import summarize_open_polls
 from commands.polls.selectors.records import list_open_records
@@ -54,9 +57,12 @@ def list_recent_decisions(ctx: Context, command: commands.ListDecisions) -> Curs
     return CursorPage[DecisionListItem](items=_make_list_items(ctx, rows), next_cursor=None)
 
 
-def list_pending_decisions(ctx: Context, command: commands.ListDecisions) -> CursorPage[OpenPollSummary]:
+def list_pending_decisions(ctx: Context, command: commands.ListDecisions) -> schemas.PendingDecisionList:
     """List the records of agreements that can still be disputed, newest first."""
-    return CursorPage[OpenPollSummary](items=summarize_open_polls(ctx, list_open_records(ctx)), next_cursor=None)
+    record = replace(button_for(Text("Record a decision"), RecordDecision, ctx.group.id), style=ButtonStyle.PRIMARY)
+    return schemas.PendingDecisionList(
+        items=summarize_open_polls(ctx, list_open_records(ctx)), actions=list_allowed_actions(ctx, [record])
+    )
 
 
 def get_decision(ctx: Context, command: commands.ShowDecision) -> schemas.Decision:

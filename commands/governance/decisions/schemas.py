@@ -13,8 +13,9 @@ from bot.domain.schemas import (
     Listable,
     PersonRef,
     Schema,
+    SinglePage,
 )
-from commands.polls.schemas import Outcome
+from commands.polls.schemas import OpenPollSummary, Outcome
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import DecisionStatus
 
@@ -103,4 +104,10 @@ class Decision(DecisionListItem):
     appeals: list[Appeal]
     """Oldest first."""
     minority_views: list[MinorityView]
+    actions: list[Action]
+
+
+class PendingDecisionList(SinglePage[OpenPollSummary]):
+    """The records that can still be disputed, and the action that adds one."""
+
     actions: list[Action]

@@ -206,3 +206,52 @@ async def test_deadline_form_states_the_current_deadline(site: Site) -> None:
     await ana.send('/poll "Adopt the licence?" friday')
     form = await (await sign_in_as(site, "ana")).get("/~1/ask/poll.extend?poll=P-1")
     assert "The current deadline is Fri" in form.visible_text
+
+
+async def test_text_comes_between_the_blocked_line_and_the_objections(site: Site) -> None:
+    ana, ben, *_ = await create_group(site.world)
+    await ana.send('/consensus "Adopt the licence?" text:"Reviews take 30 days."')
+    await ben.send('/object P-1 "Too short."')
+    await ana.send('/objection respond O-1 "It is the law." unchanged')
+
+    for name, anchor in (("cleo", "blocking"), ("ben", "O-1")):
+        html = (await (await sign_in_as(site, name)).get("/~1/P-1")).text
+        parts = (f'href="#{anchor}"', "Reviews take 30 days.", f'id="{anchor}"', "Too short.")
+        assert sorted(parts, key=html.index) == list(parts)
+        assert html.count("blocks this proposal") == 1
+
+
+async def test_decisions_page_numbers_decisions_and_sets_open_records_apart(site: Site) -> None:
+    ana, *_ = await create_group(site.world)
+    client = await sign_in_as(site, "ana")
+    assert "Record a decision" in (await client.get("/~1/decisions")).visible_text
+    await ana.send('/agreed "Rent the hall" present:all')
+    await site.world.advance(days=7)
+    await ana.send('/agreed "Paint the hall" present:all')
+
+    decisions = " ".join((await client.get("/~1/decisions")).visible_text.split())
+    home = " ".join((await client.get("/~1")).visible_text.split())
+
+    assert "Rent the hall D-1" in decisions
+    assert "Can still be disputed Paint the hall" in decisions
+    assert "Can still be disputed Paint the hall" in home
+    assert "Open polls" not in home
+
+
+async def test_toast_counts_the_pasted_action_items(site: Site) -> None:
+    await create_group(site.world)
+    client = await sign_in_as(site, "ana")
+    form = await client.get("/~1/ask/action.import")
+    preview = await client.click("Preview", form, **{"f-items": "Ben to book the hall\nCleo to buy tea"})
+
+    assert (await client.click("Add all 2", preview)).toast == "2 action items added"
+
+
+async def test_example_for_pasting_has_a_due_date_on_every_weekday(site: Site) -> None:
+    ana, *_ = await create_group(site.world)
+    form = await (await sign_in_as(site, "ana")).get("/~1/ask/action.import")
+    example = form.visible_text.partition("such as “")[2].partition("”")[0]
+
+    for _day in range(7):
+        assert " Dec" in (await ana.send(f"/action import {example}")).text
+        await site.world.advance(days=1)

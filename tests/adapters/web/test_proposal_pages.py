@@ -76,11 +76,11 @@ async def test_draft_and_welcome_are_brief(site: Site, ana: Actor, browser: Brow
         assert await journey.page.locator("main").get_by_text("Adopt the data-sharing policy?").count() == 1
 
 
-async def test_blocking_objection_comes_first(site: Site, ben: Actor, browser: Browser) -> None:
+async def test_blocking_objection_is_the_first_card(site: Site, ben: Actor, browser: Browser) -> None:
     await ben.send(OBJECTION)
     async with open_journey(browser, await sign_in_as(site, "ana"), PATH, width=1366, dark=True) as journey:
         await journey.check_page()
-        await check_screen_size(journey.page, 220, 20)
+        await check_screen_size(journey.page, 220, 21)
         assert await journey.page.locator("main .card").first.locator("#O-3").count() == 1
 
 

@@ -24,6 +24,7 @@ MEMBERS = {
     "lea": TECHNICAL,
 }
 PUBLIC_VIEW_NOTICE = "The public sees no names, but can see how each stakeholder group voted"
+INFERENCE_WARNING = "outsiders may work out your vote"
 
 
 @cached_setup
@@ -113,14 +114,15 @@ async def test_public_sees_small_groups_combined_and_is_promised_no_anonymity(wo
 async def test_ballot_says_what_the_public_will_see(world: World) -> None:
     ana, *_ = await publish_twelve_members(world)
     opened = await ana.send('/poll open "Adopt?"')
-    assert "Public totals may reveal it." in " ".join(opened.get_post().split())
+    assert INFERENCE_WARNING in " ".join(opened.get_post().split())
     assert PUBLIC_VIEW_NOTICE in await read_reply(ana, "/poll show P-1")
     assert PUBLIC_VIEW_NOTICE in await fetch_page_as(ana, "/tea/P-1")
+    assert (await fetch_page_as(ana, "/tea/P-1")).count(INFERENCE_WARNING) == 1
     for line in ("/inbox", "/vote", "/digest show"):
         assert PUBLIC_VIEW_NOTICE not in await read_reply(ana, line), line
     assert PUBLIC_VIEW_NOTICE not in await fetch_page_as(ana, "/tea")
-    assert "may reveal it" in await read_reply(ana, "/vote P-1 yes")
-    assert "may reveal it" not in await read_reply(ana, "/vote P-1 no")
+    assert INFERENCE_WARNING in await read_reply(ana, "/vote P-1 yes")
+    assert INFERENCE_WARNING not in await read_reply(ana, "/vote P-1 no")
 
 
 @pytest.mark.all_modules
@@ -137,12 +139,15 @@ async def test_email_says_once_what_the_public_will_see(site: Site) -> None:
     await site.world.advance(days=1)
 
     email, *_ = site.mail_server.take_emails()
-    assert " ".join(get_email_text(email).split()).count("Public totals may reveal it.") == 1
+    assert " ".join(get_email_text(email).split()).count(INFERENCE_WARNING) == 1
 
     # Those who never open the ballot are warned too.
     await ana.send('/vote P-1 yes for:"Kaja Petersen"')
+    await site.world.advance(minutes=5)
+    (email,) = site.mail_server.take_emails()
+    assert " ".join(get_email_text(email).split()).count(INFERENCE_WARNING) == 1
     kaja = await sign_in(site, await request_link(site, KAJA))
-    assert "may reveal your vote" in (await kaja.get("/inbox")).visible_text
+    assert INFERENCE_WARNING in (await kaja.get("/inbox")).visible_text
     ben = await sign_in_as(site, "ben")
     assert "Read and vote" in (await ben.get("/tea")).visible_text, "a list leads to the ballot and its notice"
 
