@@ -404,9 +404,9 @@ def format_input_errors(field_errors: Sequence[FieldError], names: Sequence[str]
 
 
 def needs_suggestion_buttons(field_errors: Sequence[FieldError], names: Sequence[str]) -> bool:
-    """Return whether an error offers choices but has no input, so that it must be shown with buttons."""
+    """Return whether an error has a remedy, or choices but no input, so that it must be shown with buttons."""
     params = {part for name in names for part in (name, *list_param_names_of_field(name))}
-    return any(error.suggestions and error.field not in params for error in field_errors)
+    return any(error.remedy or (error.suggestions and error.field not in params) for error in field_errors)
 
 
 def list_missing_field_errors(form: Form, values: Mapping[str, str]) -> tuple[FieldError, ...]:

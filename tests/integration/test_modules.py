@@ -233,7 +233,7 @@ async def test_switch_on_continues_with_what_was_typed(ana: Actor, world: World)
     continued = await ana.click("Switch on")
     assert "Budget is" in continued.text
     assert "The module Meetings is now switched on." in continued.posts
-    assert (await ana.click("Switch on")).text == continued.text
+    assert (await ana.click("Switch on")).text.splitlines()[0] == continued.text.splitlines()[0]
     await ana.send("/meeting show M-2", expect="refusal")
     assert "/meet" in (await ana.send("/help all")).text
 

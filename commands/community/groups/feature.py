@@ -74,6 +74,7 @@ feature = Feature[UnitOfWork](
             ),
         ),
         hooks.make_inbox_hook(notifications.list_missing_permission_inbox_items),
+        hooks.unlinked_channel_hook(show.list_linking_buttons),
         hooks.permission_grant_hook(permissions.can_remove_channel_as_admin),
     ),
     audit_kinds={

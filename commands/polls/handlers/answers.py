@@ -24,7 +24,7 @@ from storage.polls.states import PollStatus
 router = CommandRouter(Poll)
 
 
-@router.command()
+@router.command(joins_at_once=True)
 def ask_question(ctx: Context, command: AskQuestion) -> Reply:
     """Ask the group a question that is answered in words, once or on a schedule."""
     request = OpenPoll(

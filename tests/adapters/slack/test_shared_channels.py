@@ -67,7 +67,7 @@ async def test_external_user_joins_as_one_member(
         created = await ana.run_command("group create Tea rules:majority stakeholders:none")
         prompt = await fay.click_button("Add people", created)
         assert "Only members can do this. Join Tea to continue." in prompt.block_text
-        assert "Welcome to Tea." in (await fay.click_button("Join", prompt)).block_text
+        assert "member of Tea." in (await fay.click_button("Join", prompt)).block_text
         if PARTNER not in teams:
             return
         # With the app in their own workspace too, they see the same group and membership.

@@ -52,7 +52,7 @@ async def test_applicant_has_no_vote(world: World) -> None:
     await ana.send('/poll "Tea?"')
     zoe = world.get_actor("zoe")
     await zoe.send("/join government")
-    await assert_refused(zoe, "/vote P-1 yes", "has not yet been approved")
+    await assert_refused(zoe, "/vote P-1 yes", "not counted yet")
 
 
 async def test_proposer_changes_the_deadline_only_once(world: World) -> None:

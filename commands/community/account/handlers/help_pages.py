@@ -138,7 +138,7 @@ def _add_module_notice(ctx: Context, reply: Reply, commands: Sequence[type[Comma
     if not module.starts and commands[0].path not in get_unlisted_paths(ctx):
         return reply
     error = module_off_error(ctx, module)
-    return reply.followed_by(error.text, ButtonRow(error.buttons))
+    return reply.followed_by(error.text, ButtonRow(error.remedies))
 
 
 def _get_noun(command: type[Command]) -> str:

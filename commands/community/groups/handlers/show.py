@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.blocks import Block, ButtonRow
+from bot.blocks import Block, Button, ButtonRow
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupStatus
 from bot.errors import FormRequired
@@ -87,10 +87,17 @@ def show_manage_menu(ctx: Context, command: ShowManageMenu) -> Reply:
     group = ctx.group_or_none
     if not ctx.request.channel.is_private and (group is None or group.status is GroupStatus.CLOSED):
         if coordinated := selectors.list_coordinated_groups(ctx):
-            return overview.render_unlinked_channel(coordinated)
+            return Reply.from_text(
+                Text("This channel is not linked to a group."), *overview.make_linking_buttons(coordinated)
+            )
         raise FormRequired(CreateGroup.path)
     if group is None:
         if managed := selectors.list_managed_groups(ctx):
             return overview.render_managed_groups(managed)
         raise no_group_error(ctx, "")
     return overview.render_manage_menu(group, selectors.list_manage_buttons(ctx))
+
+
+def list_linking_buttons(ctx: Context) -> tuple[Button, ...]:
+    """List the remedies for a command that the caller has sent in a channel without a group."""
+    return overview.make_linking_buttons(selectors.list_coordinated_groups(ctx))

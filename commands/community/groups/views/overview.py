@@ -191,12 +191,11 @@ def _get_menu_position(button: Button) -> int:
     return _MENU_ORDER.index(button.path) if button.path in _MENU_ORDER else len(_MENU_ORDER)
 
 
-def render_unlinked_channel(coordinated: Sequence[JoinedGroup]) -> Reply:
-    """Offer to create a group in a channel, or to add the channel to one of the coordinator's groups."""
+def make_linking_buttons(coordinated: Sequence[JoinedGroup]) -> tuple[Button, ...]:
+    """Make the buttons that create a group in a channel, or add the channel to one of the coordinator's groups."""
     add = partial(ManageChannels, change=ChannelChangeChoice.ADD)
     buttons = [button_for(Text("Add to {group}", group=group.group_name), add, group.group_id) for group in coordinated]
-    create = button_for(Text("Create a group"), CreateGroup)
-    return Reply.from_text(Text("This channel is not linked to a group."), create, *buttons[:_MAX_ADD_BUTTONS])
+    return button_for(Text("Create a group"), CreateGroup), *buttons[:_MAX_ADD_BUTTONS]
 
 
 def render_managed_groups(managed: Sequence[GroupProfile]) -> Reply:
@@ -235,3 +234,18 @@ def mark_new_stakeholders(preview: Reply, names: Sequence[str]) -> Reply:
     )
     heading, *others = preview.blocks
     return replace(preview, blocks=(heading, StatusLine(None, warning, Tone.WARNING), *others))
+
+
+def mark_empty_stakeholders(preview: Reply, represented: Sequence[str], empty: Sequence[str]) -> Reply:
+    """Say below the heading of a list's preview which stakeholder groups would stay empty, and offer to remove them."""
+    if not empty:
+        return preview
+    notice = Plural(
+        "This stakeholder group would stay empty: {names}.",
+        "These stakeholder groups would stay empty: {names}.",
+        n=len(empty),
+        names=join_and(*(Bold(capitalize_first(name)) for name in empty)),
+    )
+    remove = button_for(Text("Remove empty groups"), partial(CreateGroup, stakeholders=tuple(represented)))
+    heading, *others = preview.blocks
+    return replace(preview, blocks=(heading, StatusLine(None, notice, Tone.WARNING), *others, ButtonRow([remove])))

@@ -157,7 +157,6 @@ async def test_channel_removal_can_be_undone(world: World) -> None:
     ana = world.get_actor("ana")
     await ana.send('/group create "Tea"')
     assert (await ana.send("/group channel add", "#annex", expect="refusal")).error_code is ErrorCode.NOT_FOUND
-    await ana.click("Create a group")
     await ana.click("Add to Tea")
     await ana.send("/group channel remove", "#annex")
     assert "Added: this channel." in (await ana.click("Undo")).text

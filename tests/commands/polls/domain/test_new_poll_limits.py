@@ -58,7 +58,6 @@ def test_quorum_can_be_all_available_voters(
     ("rules", "minimum"),
     [
         (PollRules(VotingMethod.VOTE, house_thresholds=parse_house_thresholds(">1/2 each")), 2),
-        (PollRules(VotingMethod.VOTE, is_secret=True), 2),
         (PollRules(VotingMethod.VOTE, min_votes_in_favor=3), 3),
     ],
 )

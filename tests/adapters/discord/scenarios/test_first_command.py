@@ -1,0 +1,66 @@
+"""Each feature is reached with one typed command, from a channel without a group."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
+from tests.adapters.discord.users import get_text
+
+
+async def start_with(founder: Member, command: str, **options: Any) -> SimulatedResponse:
+    """Pick a command, create the group that it needs, and return the reply."""
+    refusal = await founder.run_command(command, **options)
+    return await founder.submit_modal(await founder.click("Create a group", refusal.data), zone="Nairobi")
+
+
+async def test_three_strangers_vote_in_a_quick_poll_with_one_click_each(simulation: Simulation) -> None:
+    ana = simulation.add_user("ana", can_manage_channels=True)
+    await start_with(ana, "poll open", question="Lunch?", options="Pizza, Salad")
+    for name in ("ben", "cleo", "dan"):
+        receipt = await simulation.add_user(name).click("Pizza", simulation.get_message("P-1"))
+        assert "You voted **Pizza**" in receipt.text
+    assert "Pizza: 3" in get_text(simulation.get_message("P-1"))
+
+
+@pytest.mark.parametrize(
+    ("line", "listing", "expected"),
+    [
+        ('consensus "Meet monthly?"', "poll list", "Meet monthly?"),
+        ('rotation create facilitator "every monday"', "rotation show", "Ana"),
+        ('remind "Send the agenda" tomorrow', "reminder list", "Send the agenda"),
+    ],
+)
+async def test_first_command_works(simulation: Simulation, line: str, listing: str, expected: str) -> None:
+    ana = simulation.add_user("ana", can_manage_channels=True)
+    refusal = await ana.run_line(line)
+    await ana.submit_modal(await ana.click("Create a group", refusal.data), zone="Nairobi")
+    assert expected in (await ana.run_line(listing)).text
+
+
+async def test_first_digest_is_shown(simulation: Simulation) -> None:
+    ana = simulation.add_user("ana", can_manage_channels=True)
+    assert "week in Tea" in (await start_with(ana, "digest show")).text
+
+
+async def test_first_task_goes_to_a_stranger(simulation: Simulation) -> None:
+    ana = simulation.add_user("ana", can_manage_channels=True)
+    ben = simulation.add_user("ben")
+    question = await start_with(ana, "action add", text="Book the room", who=ben, due="friday")
+    await ana.click("Add and assign", question.data)
+    assert "Book the room" in (await ben.run_line("action")).text
+
+
+async def test_incomplete_command_outlasts_a_mistake_in_the_groups_form(simulation: Simulation) -> None:
+    ana = simulation.add_user("ana", can_manage_channels=True)
+    form = await ana.click("Create a group", (await ana.run_line("poll")).data)
+    mistake = await ana.submit_modal(form, zone="Xyzzy")
+    kinds = await ana.submit_modal(await ana.click("Edit", mistake.data), zone="Nairobi")
+    assert "question" in (await ana.click("Vote", kinds.data)).fields
+
+
+async def test_somebody_who_may_not_create_a_group_is_told_who_may(simulation: Simulation) -> None:
+    refusal = await simulation.add_user("ben").run_line('remind "Send the agenda" tomorrow')
+    assert "manage this channel" in refusal.text
