@@ -40,7 +40,7 @@ from adapters.web.views.forms import (
 )
 from adapters.web.views.layout import PageContext
 from bot.addresses import WEB_PLATFORM, ChannelRef, MessageRef, parse_email_address
-from bot.blocks import Block, ButtonRow, Heading, Paragraph, Table
+from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph, Table
 from bot.contracts.interactions import Form, FormField, Reply, Request, RequestSource, Response, UserLocale
 from bot.engine.dry_run import handle_dry_run
 from bot.errors import FieldError
@@ -128,6 +128,9 @@ async def submit_form(site: SiteDep, http_request: fastapi.Request, submission: 
         )
     errors = () if submission.page_claims.user_key else _validate_identity(identity)
     response = await handle_dry_run(site.engine, _make_request(claims, http_request, values))
+    if submission.get_field_value("do") == "amend" and (amendment := _find_amendment(response)):
+        values |= amendment.values
+        response = await handle_dry_run(site.engine, _make_request(claims, http_request, values))
     if errors or not isinstance(response, Reply) or not response.is_successful:
         errors += _list_errors(response)
         if not errors and isinstance(response, Reply):
@@ -172,6 +175,12 @@ async def submit_form(site: SiteDep, http_request: fastapi.Request, submission: 
         response,
         final_form.fields if isinstance(final_form, Form) else (),
     )
+
+
+def _find_amendment(preview: Response) -> Button | None:
+    """Return the button with which a preview offers other values for the form, such as fewer stakeholder groups."""
+    rows = [block for block in preview.blocks if isinstance(block, ButtonRow)] if isinstance(preview, Reply) else []
+    return next((button for row in rows for button in row.buttons if button.path == CREATE_GROUP_PATH), None)
 
 
 def _list_errors(response: Response) -> tuple[FieldError, ...]:
@@ -288,6 +297,7 @@ def _render_preview(
             **hidden_values,
         },
         "fields": [render_html_field(field, renderer) for field in fields],
+        "amendment": _find_amendment(reply),
         "is_signed_in": bool(claims.user_key),
         "has_invitees": bool(invitee_count),
         "email_address": values.get(CREATOR_EMAIL_FIELD, ""),

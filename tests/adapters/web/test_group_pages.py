@@ -212,15 +212,10 @@ async def test_founder_can_represent_a_default_group_that_no_invitee_does(site: 
     assert "civil society" not in members
 
 
-@pytest.mark.parametrize(
-    ("invited", "values"),
-    [("Governments", {}), ("Government", {"stakeholders": "Government\nCivil society"})],
-    ids=["names of their own", "edited list"],
-)
-async def test_founder_is_not_offered_default_groups_that_were_replaced(
-    site: Site, invited: str, values: dict[str, str]
-) -> None:
-    preview = await preview_group(site, site.make_client(), f"Luz Vega, luz@example.org, {invited}", **values)
+async def test_founder_is_not_offered_default_groups_that_were_removed(site: Site) -> None:
+    preview = await preview_group(
+        site, site.make_client(), "Luz Vega, luz@example.org, Government", stakeholders="Government\nCivil society"
+    )
     assert "Which stakeholder group do you represent?" in preview.visible_text
     assert "Technical community" not in preview.visible_text
 

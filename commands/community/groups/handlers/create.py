@@ -11,6 +11,7 @@ from bot.blocks import ListItem
 from bot.contracts.interactions import Reply
 from bot.domain.members import JoinPolicy
 from bot.framework.calls import unparsed
+from bot.framework.drafts import find_next_draft_key
 from bot.framework.router import CommandRouter
 from bot.framework.steps import StepRunner, StepsRequired
 from bot.i18n import Code, Text, verbatim_text
@@ -61,14 +62,18 @@ def _finish_creation(ctx: Context, command: CreateGroup) -> Reply:
     stakeholders = groups.list_open_stakeholder_ids_and_names(ctx.tx, group.id)
     own = command.stakeholder or creation.find_own_stakeholder(ctx, command, [name for _, name in stakeholders])
     asks_stakeholder = bool(stakeholders) and not (has_roles or own)
-    checklist = None if asks_stakeholder else selectors.find_checklist(ctx)
+    # A command that has waited for the group would make the checklist out of date at once.
+    checklist = None if asks_stakeholder or find_next_draft_key(ctx.request) else selectors.find_checklist(ctx)
     reply = overview.render_group_created(
         group, ctx.request.platform_info, voter_count, checklist, stakeholders if asks_stakeholder else ()
     )
     outcome = creation.open_first_poll_and_invite(ctx, command)
     is_on_web = selectors.is_request_from_browser(ctx)
     if outcome and command.people and not command.send:
-        reply = overview.mark_new_stakeholders(outcome, creation.list_unplanned_stakeholders(ctx, command))
+        new_names = creation.list_unplanned_stakeholders(ctx, command)
+        if new_names and is_on_web:  # They may stand for default groups, as "Business" does.
+            outcome = overview.mark_empty_stakeholders(outcome, *creation.split_by_representation(ctx, command))
+        reply = overview.mark_new_stakeholders(outcome, new_names)
     elif outcome or is_on_web:
         reply = overview.render_first_steps(group, outcome, offers_stakeholder_group=asks_stakeholder)
     return replace(
