@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.contracts.interactions import Reply
+from bot.framework.joining import render_stakeholder_question
 from bot.framework.router import CommandRouter
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
@@ -39,7 +40,10 @@ def show_invitation_banner(ctx: Context, command: ShowInvitation) -> Reply:
 @router.command()
 def confirm_acceptance(ctx: Context, command: AcceptInvitation) -> Reply:
     """Confirm that the caller's invitation is accepted, which `greet_added_member` does for any first change."""
-    return Reply.from_text(Text("You have accepted the invitation."))
+    member = selectors.get_member(ctx, None)
+    needs_stakeholder = member.can_vote and member.stakeholder_id is None and not member.has_requested_move
+    question = render_stakeholder_question(ctx) if needs_stakeholder else None
+    return Reply.from_parts(Text("You have accepted the invitation."), question)
 
 
 @router.command()

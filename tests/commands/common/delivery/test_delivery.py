@@ -350,7 +350,7 @@ async def test_member_who_accepts_an_invitation_late_is_still_reminded(tea: Chat
     await advance_to(tea, 4, 15)
     await tea.accept("eve")
     await advance_to(tea, 11)
-    announcement, weekly_digest, reminder = "Wed 2 09:00", "Mon 7 09:00", "Thu 10 09:00"
+    announcement, weekly_digest, reminder = "Tue 1 10:02", "Mon 7 09:00", "Thu 10 09:00"
     assert tea.list_times("eve", "Adopt?") == [announcement, weekly_digest, reminder]
 
 
