@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from itertools import permutations
 from pathlib import Path
 
 import pytest
@@ -11,7 +12,7 @@ from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from bot.contracts.interactions import Form
 from bot.domain.members import Role
-from bot.parse.member_lists import PastedMemberList
+from bot.parse.member_lists import PastedMemberList, list_invited_stakeholders
 from storage import action_items
 from storage.action_items import ActionItemStatus
 from storage.session import UnitOfWork
@@ -260,7 +261,6 @@ async def test_error_names_the_option_that_is_too_long(world: World) -> None:
         ("Name,Company|Eve,Reef|Observers,|Fay,Pano", Role.OBSERVER, ""),
         ("Name,Role|Fay,Adviser", Role.OBSERVER, ""),
         ("Fay <fay@a.example> (observer)", Role.OBSERVER, ""),
-        ("Fay, observr", Role.OBSERVER, ""),
         ("Observer: Fay", Role.OBSERVER, ""),
         ("Observers: Eve, Fay", Role.OBSERVER, ""),
         ("Government: Fay", Role.MEMBER, "Government"),
@@ -282,6 +282,34 @@ def test_headings_apply_and_unknown_roles_give_no_vote(text: str, role: Role, st
     pasted = PastedMemberList(text)
     person = pasted.parse_row(pasted.rows[-1])[-1]
     assert (person.name, person.role, person.stakeholder) == ("Fay", role, stakeholder)
+
+
+@pytest.mark.parametrize(
+    ("values", "stakeholder", "role", "affiliation"),
+    [
+        *(
+            (", ".join(values), "government", Role.OBSERVER, "Reef")
+            for values in permutations(("government", "observer", "Reef"))
+            if values[:2] != ("government", "observer")  # In the order of the columns, the region follows.
+        ),
+        ("Reef, Inc., private sector", "private sector", Role.MEMBER, "Reef, Inc."),
+        ("Alumni Association, academia", "academia", Role.MEMBER, "Alumni Association"),
+        ("government, member, Africa, Reef", "government", Role.MEMBER, "Reef"),
+        ("Reef, member, non-voting", "", Role.OBSERVER, "Reef"),
+        ("government, IETF liaison", "government", Role.OBSERVER, ""),
+        ("goverment", "", Role.MEMBER, "goverment"),
+        ("observr", "", Role.MEMBER, "observr"),
+    ],
+)
+def test_value_in_a_short_row_is_what_it_says(values: str, stakeholder: str, role: Role, affiliation: str) -> None:
+    pasted = PastedMemberList(f"Fay, {values}", find_stakeholder=lambda text: "")
+    (person,) = pasted.parse_row(pasted.rows[0])
+    assert (person.stakeholder, person.role, person.affiliation) == (stakeholder, role, affiliation)
+
+
+def test_only_a_row_without_a_known_stakeholder_group_brings_a_new_one() -> None:
+    pasted = PastedMemberList("Eve <eve@a.example>, Reef, government | Fay <fay@a.example>, Registries, Pano")
+    assert list_invited_stakeholders(pasted) == ["government", "Registries"]
 
 
 async def test_roster_with_unclear_terms_is_invited(site: Site) -> None:

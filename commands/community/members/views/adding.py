@@ -139,6 +139,7 @@ def render_import_preview(
     left_out: Sequence[ListedPerson],
     doubtful: Sequence[ImportEntry],
     *,
+    voters_to_check: Sequence[ImportEntry],
     note: str | None,
     as_table: bool,
     is_forming: bool,
@@ -155,6 +156,7 @@ def render_import_preview(
         pasted: The list.
         left_out: The people whom it marks as inactive.
         doubtful: The entries with a value that could not be used.
+        voters_to_check: The entries that give a vote, and have a value that was taken for an organisation.
         note: The personal line for the invitations.
         as_table: Whether to show every row in a table, for which only a web page has room.
         is_forming: Whether the group is still being set up.
@@ -163,6 +165,8 @@ def render_import_preview(
     has_addresses = any(row.email_address for row in invited)
     blocks: list[Block] = [Heading(title if has_addresses else Text("Save this list?"))]
     blocks += render_import_warnings(doubtful, errors, is_complete=as_table)
+    if voters_to_check:
+        blocks.append(_render_assumed_affiliations(voters_to_check))
     if invited:
         blocks.append(_render_table(invited) if as_table else Paragraph(join_lines(*_group_by_stakeholder(invited))))
     if pasted.is_table and invited and not as_table:
@@ -195,6 +199,18 @@ def render_import_preview(
     )
     can_all_vote = all(row.planned_membership.role is not Role.OBSERVER for row in invited)
     return Reply((*blocks, Footnote(voting_note)) if invited and can_all_vote else tuple(blocks))
+
+
+def _render_assumed_affiliations(entries: Sequence[ImportEntry]) -> StatusLine:
+    """Name the voters whose organisation may be a misspelt "observer"."""
+    names = (Text("{name} ({note})", name=entry.person.name, note=entry.listed.affiliation) for entry in entries)
+    text = Plural(
+        "{names} will vote. The value in brackets is taken for their organisation.",
+        "{names} will vote. The values in brackets are taken for their organisations.",
+        n=len(entries),
+        names=format_names([*names]),
+    )
+    return StatusLine(None, text, Tone.WARNING)
 
 
 def _describe_left_out(people: Sequence[ListedPerson]) -> Iterator[LazyText]:

@@ -46,11 +46,11 @@ async def test_doubtful_and_invalid_lines_are_previewed(world: World) -> None:
     await world.get_actor("ben").send("/member join government")
     pasted = "@cleo, government\n@dora, pirates\n@eve,,boss\n@ben, civil society\n@cleo, government"
     preview = await ana.send(f"/member import {pasted}")
-    assert all(words in preview.text for words in ("“pirates”", "“boss”", "Line 4:", "Line 5:"))
+    assert all(words in preview.text for words in ("(pirates)", "(boss) will vote", "Line 4:", "Line 5:"))
     assert set(await read_memberships(world)) == {"ana", "ben"}
     assert "2 invalid lines were skipped" in (await ana.click("Save")).text
     members = await read_memberships(world)
-    assert [members[name].role for name in ("cleo", "dora", "eve")] == ["member", "member", "observer"]
+    assert [members[name].role for name in ("cleo", "dora", "eve")] == ["member"] * 3
 
 
 async def test_import_is_idempotent(world: World) -> None:
