@@ -102,7 +102,7 @@ async def test_slack_facilitator_rotates_across_stakeholder_groups(slack: SlackR
     await ana.run_command("join civil society")
     await ben.run_command("join government")
     await ana.run_command('rotation create facilitator "every monday"')
-    await ben.run_command("rotation volunteer")
+    await ben.run_command("rotation volunteer R-1")
 
     await slack.advance(weeks=1)
     assert "Ben (government)* facilitates" in slack.get_message("facilitates").block_text
@@ -235,7 +235,7 @@ async def test_discord_action_item_is_assigned_and_completed(discord: Simulation
 async def test_discord_facilitator_rotates_across_stakeholder_groups(discord: Simulation) -> None:
     ana, ben = await create_discord_group(discord)
     await ana.run_command("rotation create", role="facilitator", every="every monday")
-    await ben.run_line("rotation volunteer")
+    await ben.run_line("rotation volunteer R-1")
 
     await discord.advance(weeks=1)
     assert discord.has_message("Ben (government)** facilitates")

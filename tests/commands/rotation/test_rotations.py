@@ -265,7 +265,7 @@ async def test_coordinator_can_assign_a_turn_with_a_reason(world: World) -> None
 async def test_assigning_oneself_counts_as_accepting_and_can_be_undone(world: World) -> None:
     people, (first, second, *_) = await start_rotation(world)
     await people["zed"].send("/rotation assign T-1 me")
-    assert "zed has accepted" in (await second.send("/rotation volunteer", expect="refusal")).text
+    assert "zed has accepted" in (await second.send("/rotation volunteer R-1", expect="refusal")).text
     await people["zed"].click("Undo")
     assert (await list_turn_holders(world))[0] == first.name
 
