@@ -77,7 +77,7 @@ def record_change(
 def _notify_of_dropped_part(ctx: Context, item: ActionItem, audit_seq: int) -> None:
     """Tell the creator, in one notice, that an action item has ended although its last part was never done."""
     headline = Text(
-        "“{text}” was closed without its last part, because that person has left or is no longer assigned.",
+        "“{text}” was closed without its last part, because that person is no longer assigned.",
         text=item.text,
     )
     for person_id in notifications.list_person_ids_for_participants(ctx.tx, item.group_id, [item.creator_number]):

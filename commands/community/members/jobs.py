@@ -8,7 +8,7 @@ from bot.domain.members import GroupProfile
 from bot.framework.events import MemberLeft
 from commands.common.context import Context
 from commands.community.members.services import invitations
-from storage.members import people
+from storage.members import memberships, people
 from storage.members.memberships import Member
 
 
@@ -17,9 +17,10 @@ def send_invitations(ctx: Context, group: GroupProfile) -> None:
     invitations.send_invitation_batch(ctx, group)
 
 
-def hand_over_removed_members_work(ctx: Context, member: Member) -> None:
-    """Pass a removed member's action items and turns to others, unless the removal was undone."""
-    if member.ended_at is not None:
+def hand_over_former_members_work(ctx: Context, member: Member) -> None:
+    """Pass a former member's action items and turns to others, unless they have come back."""
+    latest = memberships.find_latest_by_number(ctx.tx, member.group_id, member.participant_number)
+    if member.ended_at is not None and latest == member:
         replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id)).emit_event(
             MemberLeft(member.participant_number)
         )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.events import MemberLeft, MembersRemoved
+from bot.framework.events import MemberDeactivated, MemberLeft, MembersRemoved
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import format_participant
 from commands.common.context import Context
@@ -57,6 +57,6 @@ def notify_objectors_of_edit(ctx: Context, event: PollReworded) -> None:
             responding.notify_author(ctx, objection)
 
 
-def notify_facilitators_after_departure(ctx: Context, event: MemberLeft | MembersRemoved) -> None:
+def notify_facilitators_after_departure(ctx: Context, event: MemberDeactivated | MemberLeft | MembersRemoved) -> None:
     """Notify the facilitators, who respond to the objections to a former member's polls."""
     delivery_log.schedule_facilitator_notification_planning(ctx.tx, ctx.group.id, ctx.now)

@@ -32,11 +32,11 @@ async def test_one_assignee_can_be_enough(world: World) -> None:
     assert (await ben.send("/action done A-1")).text.startswith("Completed:")
 
 
-async def test_item_is_done_when_the_last_pending_assignee_declines(world: World) -> None:
+async def test_item_returns_when_the_last_pending_assignee_declines(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await ana.send('/action "Biography" @ben @cleo')
     await ben.send("/action done A-1")
-    assert "was completed" in (await cleo.send("/action decline A-1")).text
+    assert "assigned to ana" in (await cleo.send("/action decline A-1")).text
     await cleo.click("Undo")
     assert "1 of 2 done" in (await ana.send("/action show A-1")).text
 

@@ -150,7 +150,7 @@ async def test_turns_of_a_departed_member_are_reassigned(world: World, command: 
     people, (first, *_) = await start_rotation(world)
     actor = first if command == "/member leave" else people["zed"]
     await actor.send(command.format(name=first.name))
-    await world.advance(hours="remove" in command)  # A removal can be undone for an hour.
+    await world.advance(hours="role" not in command)  # A departure can be undone for an hour.
     upcoming = await list_turn_holders(world)
     assert first.name not in upcoming
     assert "" not in upcoming
@@ -161,11 +161,24 @@ async def test_leaving_during_a_turn_revokes_its_permissions(world: World) -> No
     people, (first, second, *_) = await start_rotation(world)
     await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
     await first.send("/member leave")
+    await world.advance(hours=1)
     assert "Needs cover" in await read_inbox_text(people["zed"])
     await first.send("/member join government")
     assert (await first.send('/poll open "More tea?"', expect="refusal")).error_code is ErrorCode.NOT_ALLOWED
     await people["zed"].send(f'/rotation assign T-1 @{second.name} "steps in"')
     await second.send('/poll open "More tea?"')
+
+
+@pytest.mark.parametrize("is_undone", [True, False])
+async def test_only_undo_returns_a_turn_and_its_permissions(world: World, *, is_undone: bool) -> None:
+    _, (first, *_) = await start_rotation(world)
+    await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
+    await first.send("/member leave")
+    await world.advance(minutes=10)
+    await (first.click("Undo") if is_undone else first.send("/member join government"))
+    await world.advance(hours=1)
+    assert ((await list_turn_holders(world))[0] == first.name) == is_undone
+    await first.send('/poll open "More tea?"', expect="success" if is_undone else "refusal")
 
 
 async def test_backup_who_leaves_is_replaced(world: World) -> None:

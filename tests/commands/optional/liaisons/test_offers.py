@@ -51,6 +51,7 @@ async def test_offers_are_limited_for_each_member_and_end_when_they_leave(world:
     assert "You already have 5 open offers" in (await ben.send(OFFER, expect="refusal")).text
     await chi.send(OFFER)
     await ben.send("/member leave confirmed:yes")
+    await world.advance(hours=1)
     assert "Offers of help: 1." in (await ana.send("/liaison list")).text
 
 
@@ -60,7 +61,7 @@ async def test_offer_keeps_its_organisation_until_the_author_is_erased(world: Wo
     await ben.send(OFFER)
     for line, name in (("/member leave confirmed:yes", "Harbour"), ("/privacy erase confirmed:yes", "Network")):
         await ben.send(line)
-        await world.advance(minutes=5)
+        await world.advance(minutes=65)
         card = format_response(Reply(world.get_message("offers: Translation").blocks))
         assert f"{name} offers:" in card
         assert "The offer was withdrawn." in card
