@@ -198,6 +198,7 @@ class PollAudit(AuditKind):
     RECUSED = "poll.recused"
     RECUSAL_WITHDRAWN = "poll.recusal_withdrawn"
     STAKEHOLDER_CHANGED = "poll.stakeholder_changed"
+    PUT_TO_VOTE = "poll.put_to_vote"
     ATTENDEES_REMOVED = "poll.attendees_removed"
     VOTER_DEPARTED = "poll.voter_departed"
     VOTER_RETURNED = "poll.voter_returned"

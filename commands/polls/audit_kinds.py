@@ -73,6 +73,7 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
     PollAudit.VOTERS_MERGED: OrdinaryAct(Text("Duplicate entries merged in a list of eligible voters")),
     PollAudit.RECUSAL_WITHDRAWN: OrdinaryAct(Text("Recusal withdrawn")),
     PollAudit.RECUSED: OrdinaryAct(Text("Member recused from a poll")),
+    PollAudit.PUT_TO_VOTE: OrdinaryAct(Text("Record put to a vote")),
     PollAudit.ATTENDEES_REMOVED: OrdinaryAct(Text("Record’s attendance corrected")),
     PollAudit.STAKEHOLDER_CHANGED: OrdinaryAct(Text("Voter’s stakeholder group changed during a poll")),
     PollAudit.VOTER_DEPARTED: OrdinaryAct(Text("Member left during a poll")),

@@ -6,7 +6,7 @@ It depends only on what members can see: turnout, objections and who can be reac
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 
 from bot.domain.polls.methods import OBJECT
 from bot.domain.polls.results import BallotCount, PollResult
@@ -32,15 +32,19 @@ def make_prospect(
     needs_determination: bool,
     has_objection: bool = False,
     is_blocked: bool = False,
+    has_proposer_voted: Callable[[], bool] = lambda: False,
     awaited_confirmers: Collection[ParticipantNumber] = (),
 ) -> Prospect:
     """Build a prospect from the count as things stand, which is None if the roll was not read."""
     is_group_missing = count is not None and bool(list_silent_groups(count.stakeholder_rows))
+    shortfall = None if count is None or _is_enough(poll, count) else count
+    responses = shortfall.overall_row.voted_count if shortfall else 0
     return Prospect(
         is_counted=count is not None,
         has_objection=has_objection,
         is_blocked=is_blocked,
-        shortfall=None if count is None or _is_enough(poll, count) else count,
+        shortfall=shortfall,
+        has_other_response=responses > 1 or (responses == 1 and not has_proposer_voted()),
         expects_last_call=is_group_missing and poll.rules.has_last_call and poll.last_call is None,
         awaited_confirmers=awaited_confirmers,
         needs_determination=needs_determination,

@@ -11,6 +11,7 @@ from commands.polls.domain.prospects import has_prospect, make_prospect
 from commands.polls.selectors.counts import count_as_things_stand, count_voters_on_roll
 from commands.polls.selectors.records import list_awaited_confirmers, needs_determination
 from storage.objections import objections
+from storage.polls import ballots
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -39,6 +40,9 @@ def _read_prospect(tx: UnitOfWork, poll: Poll, now: datetime, *, is_counted: boo
             count_as_things_stand(tx, poll, summary, now, assumes_resolution=is_blocked) if is_counted else None,
             has_objection=bool(summary.open_short_ids),
             is_blocked=is_blocked,
+            has_proposer_voted=lambda: any(
+                row.choice for row in ballots.list_participant_votes(tx, poll.id, [poll.proposer_number])
+            ),
             awaited_confirmers=list_awaited_confirmers(tx, poll, assumes_agreement=True),
             needs_determination=needs_determination(tx, poll),
         )

@@ -18,6 +18,8 @@ FINAL_REMINDER_LEAD_TIME: Final = timedelta(minutes=10)
 """How long before the start the card is reposted with the link."""
 AUTO_ADJOURNMENT_DELAY: Final = timedelta(minutes=30)
 """How long after its planned end a meeting is adjourned automatically."""
+INHERITED_DETAILS: Final = frozenset({"title", "link", "duration_minutes"})
+"""What a meeting takes over from the previous one, besides their series."""
 
 
 def find_next_series_start(meeting: Meeting, group: GroupProfile, after: datetime) -> datetime | None:
