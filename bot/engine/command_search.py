@@ -67,7 +67,8 @@ def _list_matches(
         names = (path, command.get_slash_name() or path, fold_case_and_accents(translated))
         description = ctx.localize(command.description)
         searched = " ".join((*names, *command.aliases, fold_case_and_accents(description)))
-        entry = signature, Suggestion(path, verbatim_text(path), verbatim_text(description))
+        usage_name = command.get_usage_name()
+        entry = signature, Suggestion(usage_name, verbatim_text(usage_name), verbatim_text(description))
         if query in names:
             by_name.insert(0, entry)
         elif any(name.startswith(query) for name in names):

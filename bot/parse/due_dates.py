@@ -31,13 +31,15 @@ def resolve_due_date(ctx: CommandContext[T], field: str, requested: datetime, ti
     return due if due > ctx.now else requested
 
 
-def find_next_meeting_start(ctx: CommandContext[T]) -> datetime | None:
-    """Return the start of the group's next meeting that has not begun."""
+def find_next_meeting_start(ctx: CommandContext[T], origin: str | None = None) -> datetime | None:
+    """Return the start of the next meeting. See `next_meeting_start_hook` for `origin`."""
     find_start = ctx.registry.find_hook(next_meeting_start_hook)
-    return find_start(ctx) if find_start and ctx.membership_or_none else None
+    return find_start(ctx, origin) if find_start and ctx.membership_or_none else None
 
 
-def replace_next_meeting(ctx: CommandContext[T], text: str, field: str, *, date_only: bool = False) -> str:
+def replace_next_meeting(
+    ctx: CommandContext[T], text: str, field: str, *, date_only: bool = False, origin: str | None = None
+) -> str:
     """Replace the phrase "next meeting" by that meeting's start or day. Return any other text unchanged.
 
     Raises:
@@ -45,7 +47,7 @@ def replace_next_meeting(ctx: CommandContext[T], text: str, field: str, *, date_
     """
     if not is_next_meeting(text):
         return text
-    starts_at = find_next_meeting_start(ctx)
+    starts_at = find_next_meeting_start(ctx, origin)
     if starts_at is None:
         raise invalid_argument_error(field, Text("No meeting is scheduled. Enter a date instead."))
     return (to_local_date(starts_at, ctx.locale.timezone) if date_only else starts_at).isoformat()

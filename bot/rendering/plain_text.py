@@ -183,6 +183,7 @@ def render_plain_form(form: Form, locale: UserLocale, *, markup: Markup = _PLAIN
     required = [field for field in shown if field.required or field.error is not None]
     parts = [
         formatter.format(form.subtitle or form.title),
+        formatter.format(form.note) if form.note and form.is_note_required else "",
         _render_errors([error for error in form.field_errors if error.field not in invalid_params], formatter),
         _render_fields(Text("Required fields:"), required, formatter),
         _render_fields(Text("Optional fields:"), [field for field in shown if field not in required], formatter),
@@ -410,4 +411,4 @@ def _format_command_line(form: Form) -> str:
         if value or name in needed:
             # A form separates list items by line breaks, which a command line does not allow.
             arguments[name] = join_list(value.split("\n")) or "…"
-    return format_command_line(form.path, arguments)
+    return format_command_line(form.usage_name or form.path, arguments)

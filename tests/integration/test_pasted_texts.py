@@ -126,6 +126,8 @@ def test_layout_does_not_change_the_people(name: str) -> None:
         ("Pria: book the room\nPresent: ana, ben", ("Pria: book the room", None, None)),
         ("Minutes: 1 December\n- Print it", ("Print it", None, None)),
         ("- ben:\n  - Print it\n- ~~Book it~~\n- [x] Send it:\nben to do:", ("Print it", None, None)),
+        ("Tech: check it by Friday @ben", ("Tech: check it", "ben", "2026-12-04")),
+        ("Chairs: ana and Kaja van Berg\nChairs: Read and sign", ("Chairs: Read and sign", None, None)),
         ("Check the due dates", ("Check the due dates", None, None)),
         ("ben to read [it](https://a.example) by Friday", ("Read it https://a.example", "ben", "2026-12-04")),
     ],

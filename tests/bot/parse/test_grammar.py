@@ -320,7 +320,22 @@ def test_exact_lines(line: str, printed: str) -> None:
         ("/agreed P-1 stands", {"decision": "P-1 stands"}),
         ("/agreed D-1 stays in force", {"decision": "D-1 stays in force"}),
         ("/ask List 3 priorities", {"question": "List 3 priorities"}),
-        ("/ask Review P-1 by Friday", {"question": "Review P-1 by Friday"}),
+        ("/ask Review P-1 by Friday", {"question": "Review P-1", "closes": "by Friday"}),
+        ("/consensus Meet on Monday, by next Friday.", {"question": "Meet on Monday", "closes": "by next Friday"}),
+        ("/consensus Sign by Friday closes:monday", {"question": "Sign by Friday", "closes": "monday"}),
+        *(
+            (f"/consensus Move it {ending}", {"question": f"Move it {ending}"})
+            for ending in ("by two weeks", "by 2.5", "by Jan", "by 2030", "by Friday?", "until Friday")
+        ),
+        ("/agreed Sign by Friday", {"decision": "Sign by Friday"}),
+        ("/meeting decide M-1 Meet on Monday", {"text": "Meet on Monday", "meeting": "M-1"}),
+        ("/agenda add Budget to the next meeting", {"text": "Budget", "meeting": "next meeting"}),
+        ("/agenda add next meeting Budget | Venue", {"text": "Budget | Venue", "meeting": "next meeting"}),
+        ("/agenda add M-1 Venue for next meeting", {"text": "Venue for next meeting", "meeting": "M-1"}),
+        ("/agenda add Date of next meeting", {"text": "Date of next meeting"}),
+        ("/agenda add Plan the next meeting", {"text": "Plan the next meeting"}),
+        ("/minutes add Ben reports by next meeting", {"text": "Ben reports by next meeting"}),
+        ("/action Draft it @ben next meeting", {"text": "Draft it", "who": "@ben", "due": "next meeting"}),
         ("/poll Adopt the plan friday", {"question": "Adopt the plan", "closes": "friday"}),
         ('/poll Keep the "new" plan secret', {"question": 'Keep the "new" plan secret'}),
         ("/poll cancel my vote confirmed:yes", {"reason": "my vote", "confirmed": "yes"}),

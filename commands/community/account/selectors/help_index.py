@@ -32,7 +32,11 @@ def list_topics(ctx: Context) -> list[str]:
     """List the nouns, commands and terms that the help explains in the context's group."""
     unlisted_paths = get_unlisted_paths(ctx)
     handlers = ctx.registry.commands
-    paths = [path for path, handler in handlers.items() if has_help(handler.command) and path not in unlisted_paths]
+    paths = [
+        handler.command.get_usage_name()
+        for path, handler in handlers.items()
+        if has_help(handler.command) and path not in unlisted_paths
+    ]
     nouns = sorted((path.partition(" ")[0] for path in paths), key=lambda noun: _get_position(_CORE_FEATURES, noun))
     terms = (term.translate_word(ctx.locale.language) for term in help_topics.HELP_TERMS)
     return [*dict.fromkeys((*nouns, *paths, *terms))]

@@ -103,7 +103,7 @@ def render_term_help(term: HelpTerm, commands: Sequence[type[Command]]) -> Reply
     """Render the definition of a built-in term, with an example and the commands that begin with the term."""
     blocks: list[Block] = [Heading(term.word), Paragraph(term.definition), *_render_example(term.example)]
     if commands:
-        paths = join_and(*(Code(f"/{command.path}") for command in commands))
+        paths = join_and(*(Code(f"/{command.get_usage_name()}") for command in commands))
         blocks.append(Paragraph(Text("Other subcommands: {commands}.", commands=paths)))
     return Reply(tuple(blocks))
 
