@@ -25,7 +25,7 @@ from commands.common.context import Context
 from commands.governance.charters import domain, forms, permissions, selectors, services
 from commands.governance.charters.commands import ProposeCharter, SetCharterQuorum, ShowCharter
 from commands.governance.charters.views import overview
-from commands.polls.selectors.forecasts import confirm_opening
+from commands.polls.selectors.receipts import confirm_opening
 from storage.charters import charters
 from storage.charters.charters import StoredCharter
 from storage.polls import polls

@@ -22,6 +22,7 @@ from commands.optional.elections.services import candidacy, new_election
 from commands.optional.elections.services.candidacy import Withdrawal
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.voting import NominateCandidate
+from commands.polls.selectors.receipts import find_outlook
 from storage.polls.polls import Poll
 
 router = CommandRouter(Poll)
@@ -29,7 +30,7 @@ router = CommandRouter(Poll)
 
 @router.command(guards={"like": permissions.get_election}, customize_form=forms.prefill_election_form)
 def open_election(ctx: Context, command: OpenElection) -> Reply:
-    """Call for nominations, and say when members will hear of it."""
+    """Call for nominations, and name those whom the call will miss."""
     poll, outgoing, invited = new_election.open_election(ctx, command)
     if len(invited) > forecast.MAX_RECIPIENTS:  # Looking for those who are not reached would hold up other commands.
         planned = forecast.Forecast(ctx.now, len(invited))
@@ -38,7 +39,7 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     posted = Text("Nominations close {closes}.", closes=ShortDateTime(poll.closes_at))
     undo = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
     line, *rest = forecast.address_to_group(ctx, planned).confirm(
-        join_sentences(Text("Election opened."), posted), undo
+        join_sentences(Text("Election opened."), posted if find_outlook(ctx, poll) else None), undo
     )
     warning = StatusLine(None, views.format_ending_terms(outgoing), Tone.WARNING) if outgoing else None
     return Reply(

@@ -12,6 +12,7 @@ from commands.polls.commands.opening import OpenPoll
 from commands.polls.domain.changes import PollPosted
 from commands.polls.domain.time_slots import format_time_slot_option
 from commands.polls.selectors.forecasts import forecast_opening, list_chat_channels
+from commands.polls.selectors.receipts import find_outlook
 from commands.polls.services.opening.create import store_and_open_poll
 from commands.polls.services.opening.duplicates import require_not_duplicate
 from commands.polls.services.opening.quotas import require_poll_quota
@@ -41,5 +42,10 @@ def open_availability_poll(
     prepared = prepare_poll(ctx, OpenPoll(question=question, options=options, method=VotingMethod.AVAILABILITY))
     require_not_duplicate(ctx.tx, prepared.poll, can_override=False)
     poll = store_and_open_poll(ctx, prepared)
-    posted = PollPosted(poll=poll, audience=forecast_opening(ctx, poll), channels=list_chat_channels(ctx))
+    posted = PollPosted(
+        poll=poll,
+        audience=forecast_opening(ctx, poll),
+        outlook=find_outlook(ctx, poll),
+        channels=list_chat_channels(ctx),
+    )
     return poll, render_poll_posted(posted, ctx.group.language)

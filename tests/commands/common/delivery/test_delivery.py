@@ -340,7 +340,7 @@ async def test_confirmations_name_the_members_who_get_no_email(tea: ChatAndEmail
     await tea.invite("ana", "gus")
     await tea.send("gus", "/settings messages:channel")
     assert "gus cannot be reached." in (await tea.send("ana", '/poll open "Adopt?" closes:"in 5 days"')).text
-    assert "3 of 4" in (await tea.send("ana", '/meet "Sync" "14 december 9:30"')).text
+    assert "gus cannot be reached." in (await tea.send("ana", '/meet "Sync" "14 december 9:30"')).text
     assert "gus cannot be reached." in (await tea.send("ana", '/action add "Draft" who:@gus')).text
 
 

@@ -155,7 +155,8 @@ async def test_nominations_and_vote_close_at_the_end_of_a_day(
     ana, ben = await import_electorate(world, "ben")
     await ana.send("/group settings zone:UTC+9")
     assert (
-        f"{nominations_close} Dec, 23:59" in (await ana.send(f'/election open "Who?" until:2028-12-31 {closes}')).text
+        f"{nominations_close} Dec, 23:59"
+        in (await ana.send_dm(f'/election open "Who?" until:2028-12-31 {closes}')).text
     )
     await nominate_selves(ben)
     response = await world.advance(days=4 if closes else 15)
