@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
-from bot.blocks import Block, Heading
+from bot.blocks import Block, Footnote, Heading
 from bot.contracts.interactions import Reply
 from bot.dates.timezones import to_local_date
 from bot.framework.router import CommandRouter
@@ -54,6 +54,7 @@ def _render_sections_for_members(ctx: Context, context: ReportContext) -> Iterab
         yield Heading(Text("Stakeholder balance"))
         names = [stakeholder.name for stakeholder in groups.list_open_stakeholder_groups(ctx.tx, ctx.group.id)]
         yield views.render_stakeholder_balance_table(names, shares)
+        yield Footnote(Text("Members without a stakeholder group are left out of these shares."))
     if acts := selectors.list_privileged_acts(context):
         participants = audit.get_participant_names(ctx.tx, ctx.group.id)
         yield from views.render_privileged_acts(acts, participants, ctx.registry.audit.descriptions)

@@ -73,11 +73,13 @@ class ObjectionCounts(Schema):
 
 
 class ActionItemCounts(Schema):
-    """The action items that were completed in a period."""
+    """The action items that were completed in a period, or should have been."""
 
     done: int
     on_time: int
     """Those that were completed by their due date, or had none."""
+    overdue: int
+    """Those that were open and past their due date at the end of the period."""
 
 
 class ActivityShares(Schema):
