@@ -150,7 +150,7 @@ async def test_restore_keeps_named_votes_but_restarts_a_secret_ballot(world: Wor
     await world.advance(days=2)
     for short_id in ("P-1", "P-2"):
         assert "Yes: 4. No: 1." in (await ana.send(f"/poll show {short_id}")).text
-    assert "1 of 5 members voted" in (await ana.send("/poll show P-3")).text
+    assert "1 of 5 voted" in (await ana.send("/poll show P-3")).text
     await assert_verified(world)
 
 

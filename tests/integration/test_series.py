@@ -238,7 +238,7 @@ async def test_a_more_frequent_rule_applies_at_once_and_shortens_no_round_for_go
     ana, edit = await start_series(world, "poll")
     assert "opens Tue 1 Dec, 15:00" in (await ana.send(f"{edit} every day")).text
     await ana.send(f"{edit} every friday")
-    assert "Closes Friday 11 December 2026, 15:00" in (await ana.send("/poll show P-1")).text
+    assert "Fri 11 Dec, 15:00" in (await ana.send("/poll show P-1")).text
 
 
 async def test_buttons_lead_to_the_editing_of_series(world: World) -> None:

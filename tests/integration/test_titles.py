@@ -20,7 +20,7 @@ async def test_title_tells_the_noun(world: World) -> None:
 
     assert "P-1" in (await ana.send('/close "Budget"', expect="refusal")).text
     assert "Completed" in (await ana.click("A-2 Mark as done")).text
-    assert "Turnout" in (await ana.send('/show "Budget"')).text
+    assert "Vote by" in (await ana.send('/show "Budget"')).text
 
 
 async def test_invisible_title_is_treated_like_a_missing_one(world: World) -> None:

@@ -13,6 +13,7 @@ from typing import Final
 from bot.domain.charters import PollPolicy
 from bot.domain.polls.methods import OBJECT, VotingMethod
 from bot.domain.polls.poll_rules import PollRules
+from bot.domain.polls.results import PollResult
 from bot.frozen import frozen
 from bot.parse.quorum import DEFAULT_QUORUM
 from storage.polls.polls import Poll
@@ -85,6 +86,11 @@ def is_silence_agreement(poll: Poll) -> bool:
 def can_pass_unless_objected(poll: Poll) -> bool:
     """Return whether silence carries a poll at its deadline, without a facilitator's determination."""
     return poll.is_binding and poll.rules.can_pass_in_silence and not poll.rules.is_determined_by_facilitator
+
+
+def has_passed_in_silence(poll: Poll, result: PollResult) -> bool:
+    """Return whether a result counts who agreed, otherwise took part and was silent, in place of a turnout."""
+    return result.has_passed and can_pass_unless_objected(poll)
 
 
 def can_be_blocked(poll: Poll) -> bool:

@@ -15,7 +15,7 @@ from bot.i18n import LazyText, Text, verbatim_text
 from bot.rendering.role_labels import format_stakeholder
 from commands.common.context import Context
 from commands.polls import schemas
-from commands.polls.domain.consensus import is_silence_agreement
+from commands.polls.domain.consensus import has_passed_in_silence, is_silence_agreement
 from commands.polls.domain.counting.silence import list_silent_rows
 from commands.polls.domain.details import has_ended
 from commands.polls.domain.outcome import PollOutcome, Silence
@@ -30,6 +30,7 @@ from commands.polls.views import labels, records
 from commands.polls.views.elections import NONE_OF_THE_CANDIDATES_LABEL
 from commands.polls.views.heard import format_last_call
 from commands.polls.views.labels import METHOD_LABELS, format_non_binding_notice
+from commands.polls.views.turnout import format_turnout
 from storage.members.references import StakeholderGroupIndex
 from storage.objections.objections import summarize_objections_by_poll
 from storage.polls import closed
@@ -108,7 +109,9 @@ def make_summary(
         for row in live.rows
         if row.eligible_count
     ]
+    is_replaced = outcome and outcome.result and has_passed_in_silence(poll, outcome.result)
     turnout = schemas.Turnout(
+        summary=None if is_replaced else ctx.localize(format_turnout(poll, live.rows)),
         voted=sum(row.voted_count for row in live.rows),
         eligible=sum(row.eligible for row in rows),
         by_stakeholder_group=rows,

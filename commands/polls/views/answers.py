@@ -30,6 +30,7 @@ from commands.polls.domain.details import PollDetails
 from commands.polls.domain.votes import ReasonSaved, VoteCast, VoteReceipt, VoteWithdrawn
 from commands.polls.views import labels
 from commands.polls.views.drafts import format_opening
+from commands.polls.views.turnout import format_turnout
 from commands.polls.views.vote_controls import MAX_INLINE_TEXT_LENGTH, render_text
 from storage.polls.ballots import NamedVote
 from storage.polls.states import PollChangeKind, PollStatus
@@ -127,14 +128,10 @@ def _format_answer(vote: NamedVote) -> LazyText:
 
 def _render_footer(details: PollDetails) -> Footnote:
     poll = details.poll
-    count = count_answers(details.result)
-    turnout = Text("{count} of {total} answered.", count=count, total=details.eligible_count)
-    if abstained := details.vote_count - count:
-        turnout = Text(
-            "{count} of {total} answered; {n} had nothing to add.",
-            count=count,
-            total=details.eligible_count,
-            n=abstained,
+    turnout = format_turnout(poll, details.turnout_rows)
+    if n := details.vote_count - count_answers(details.result):
+        turnout = join_sentences(
+            turnout, Plural("{n} of them had nothing to add.", "{n} of them had nothing to add.", n=n)
         )
     status: LazyText = labels.format_closing(poll)
     if poll.state == PollStatus.SCHEDULED:

@@ -26,7 +26,7 @@ async def test_pagination_works_after_restart_and_only_for_its_user(
     await discord_bot.run_pending()  # The notification that precedes the card has no such button.
     first = await ana.click("Details", discord_bot.get_message("Shall we adopt it?"))
     second = await ana.click(NEXT_PAGE_LABEL, first.data)
-    assert "Opened by Ana." in second.text
+    assert "Proposed by Ana." in second.text
     assert second.data["flags"] & 64
     await discord_bot.stop()
     await discord_bot.start()

@@ -103,7 +103,7 @@ async def test_vote_result_and_digest_read_well_on_a_phone(site: Site, browser: 
     if language == "en":
         assert f'href="{site.url}/account"' in get_html(vote)
         assert "sign-in link" in (await site.make_client().get("/account")).visible_text
-        assert "6 of 8 members voted." in get_email_text(result)
+        assert "6 of 8 voted." in get_email_text(result)
         assert "pilot budget" not in get_html(digest), "it is another member's task"
         assert "2 yes and 1 no" in get_html(result)
         assert re.search("Government +2 +1 ", get_email_text(result))

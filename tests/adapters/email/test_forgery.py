@@ -57,7 +57,7 @@ async def test_post_on_a_list_is_neither_a_vote_nor_a_comment(mailbox: ReplyMail
     await mailbox.wait_for_mailbox()
     assert not mailbox.site.mail_server.take_emails()
     assert (await ana.send("/audit show")).text == log
-    assert "Turnout: 0 of 3" in (await ana.send_dm("/poll P-1")).text
+    assert "0 of 3 voted." in (await ana.send_dm("/poll P-1")).text
 
 
 async def test_message_ids_depend_on_the_secret_key(tmp_path: Path) -> None:
@@ -98,7 +98,7 @@ async def test_invitation_leaked_to_the_list_is_revoked(mailbox: ReplyMailbox) -
     await mailbox.send_reply(invitation, "yes", Subject="Forged", In_Reply_To=archived["In-Reply-To"])
     await mailbox.wait_for_mailbox("Forged")
     assert "This link has expired" in (await mailbox.site.make_client().get(get_email_link(invitation))).visible_text
-    assert "Turnout: 0 of 3" in (await ana.send_dm("/poll P-1")).text
+    assert "0 of 3 voted." in (await ana.send_dm("/poll P-1")).text
     assert NEEDS_SESSION in (await mailbox.site.make_client().get(get_email_link(notice))).visible_text
 
 

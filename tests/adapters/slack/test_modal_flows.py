@@ -134,7 +134,7 @@ async def test_overflow_menu_of_a_card_runs_its_entries(slack: FakeSlack, rig: S
     await ana.run_command('poll open "Tea?"')
     await rig.run_pending()
     (card,) = list_posts(slack, "P-1")
-    assert "Decision rule" in str(await ana.click_for_modal("Details", card))
+    assert "Passes with" in str(await ana.click_for_modal("Details", card))
     assert [entry["text"]["text"] for entry in card.buttons if entry["type"] == "overflow"] == [
         "Details",
         "View voters",

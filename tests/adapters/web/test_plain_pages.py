@@ -108,7 +108,7 @@ async def test_those_who_need_only_confirm_are_listed_apart(site: Site) -> None:
     assert "2 have not responded Reminder requested" in text
     assert "Civil society cleo" in text
     assert "1 needs to confirm their vote Government ben" in text
-    assert "1 needs to confirm their vote.\nGovernment: ben" in (await ana.send("/poll P-1")).text
+    assert "yet to confirm: ben" in (await ana.send("/poll P-1")).text
 
 
 async def test_form_has_no_field_that_skips_a_confirmation(site: Site) -> None:

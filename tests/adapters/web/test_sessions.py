@@ -467,7 +467,7 @@ async def test_a_reply_counts_only_until_a_sign_out(
         assert "The email that you replied to can no longer be used for voting" in get_email_text(
             await reply_mailbox.wait_for_email()
         )
-        assert "Turnout: 1 of 3" in (await ana.send_dm("/poll P-1")).text
+        assert "1 of 3 voted." in (await ana.send_dm("/poll P-1")).text
 
 
 async def test_link_has_no_facilitator_permissions(site: Site) -> None:

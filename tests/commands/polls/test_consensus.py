@@ -51,7 +51,7 @@ async def test_silence_agrees_but_is_no_vote(world: World) -> None:
 
     assert "Passed without objection. 1 agreed; 1 otherwise took part; 3 were notified and silent." in result
     assert "of 5 responded" not in result
-    assert "Nobody in private sector and civil society responded." in result
+    assert "Private sector: nobody responded Civil society: nobody responded" in result
     assert await is_decided(ana)
 
 
@@ -115,7 +115,7 @@ async def test_group_of_two_needs_time_and_notice(world: World, closes: int, is_
 
 async def test_extension_that_makes_silence_count_starts_the_period_afresh(world: World) -> None:
     ana, ben, *_ = await create_five(world)
-    assert "Needs 3 more members" in await read(ana, f'{OPEN} "in 2 days"')
+    assert "Needs 3 more members" in (await ana.send_dm(f'{OPEN} "in 2 days"')).text
     await world.advance(days=1, hours=1)
     await ben.send(MUTE)
 

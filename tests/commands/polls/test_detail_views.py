@@ -91,6 +91,7 @@ async def test_voters_are_listed_and_votes_are_shown_after_closing(world: World,
         "**Government:** ana, ben and hla",
         "**Private sector:** fay, kofi and lea",
         "**Youth:** noor and tom",
+        "-# A simple majority is required. At least 3 people must vote. Abstentions do not count for or against.",
     ]
     assert (await ana.send("/poll show P-1 section:votes", expect="refusal")).text.startswith(
         "Voters’ names will be shown when the poll closes"

@@ -34,6 +34,9 @@ async def publish_twelve_members(world: World) -> list[Actor]:
     return members
 
 
+TOTALS = re.compile(r"Yes:|\d to \d|\d (yes|no|in favour)\b|Abstained|Votes in favour")
+
+
 async def hold_poll(world: World, arguments: str, votes: str) -> Actor:
     """Hold P-1 with one vote for each member in order, and return the coordinator. A dash casts no vote."""
     members = await publish_twelve_members(world)
@@ -56,9 +59,9 @@ async def read_page(world: World, path: str) -> str:
 async def test_bloc_vote_stays_secret_from_the_chair(world: World) -> None:
     ana = await hold_poll(world, "votes:secret", "no no no no no no yes yes yes yes yes no")
     details = await read_reply(ana, "/poll show P-1")
-    assert "Yes: 5. No: 7." in details
+    assert "5 in favour and 7 against" in details
     assert "Government: 6 of 6" in details
-    assert "By stakeholder group" not in details
+    assert not re.search(r"\d (yes|no)\b", details)
     assert "seat yes" not in await fetch_page_as(ana, "/tea/P-1")
 
 
@@ -68,7 +71,8 @@ async def test_secret_rejection_names_no_stakeholder_group(world: World) -> None
     details = await read_reply(ana, "/poll show P-1")
     assert "There was not enough support." in details
     assert "Vote totals are withheld to keep the ballot secret." in details
-    assert "Yes:" not in details
+    assert not TOTALS.search(details)
+    assert not TOTALS.search(await read_reply(world.get_actor("ana"), "/poll show P-1 minutes"))
     assert "Votes in favour" not in await read_page(world, "/tea/P-1")
 
 
@@ -86,7 +90,7 @@ async def test_small_secret_recall_shows_no_totals_anywhere(world: World) -> Non
     for text in (await fetch_page_as(ben, "/~1/P-1"), await read_reply(ana, "/poll show P-1")):
         assert "Vote totals are withheld" in text
         assert "Votes in favour" not in text
-        assert "Yes: 3" not in text
+        assert not TOTALS.search(text)
 
 
 async def test_secret_ballot_that_could_need_all_votes_of_a_group_is_refused(world: World) -> None:

@@ -67,7 +67,7 @@ async def test_claimed_membership_leaves_a_roll_that_has_only_one_of_the_two(
     await ana.send('/poll "Coffee?"')
     await ana.send("/inbox")
     await ana.click("Confirm identity")
-    assert "Turnout: 0 of 8" in (await ana.send("/poll P-2")).text
+    assert "0 of 8 voted." in (await ana.send("/poll P-2")).text
 
 
 async def test_newcomer_to_a_forming_group_votes_in_open_polls_except_on_the_rules(world: World) -> None:

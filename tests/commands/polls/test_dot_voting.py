@@ -32,7 +32,7 @@ async def test_one_option_can_get_the_whole_budget(world: World) -> None:
     assert "Your dots: Access 12" in (await ben.send("/vote 12, 0")).text
     await ana.send("/vote 2, 7")
     await world.advance(days=8)
-    assert "Access. 14 points." in (await ana.send("/poll show P-1")).text
+    assert "Access.\nScores\nAccess: 14" in (await ana.send("/poll show P-1")).text
 
 
 async def test_budget_covers_all_pages_of_a_ballot(world: World) -> None:

@@ -28,7 +28,7 @@ async def test_draft_takes_only_comments_until_voting_starts(world: World) -> No
     await ana.send('/poll cancel P-1 reason:"Not yet"')
     await ana.send("/poll reopen P-1")
     await ben.send("/poll start P-1", expect="refusal")
-    assert "closes Thu 17 Dec" in (await ana.send("/poll start P-1")).text
+    assert "Closes Thu 17 Dec" in (await ana.send_dm("/poll start P-1")).text
     assert "already started" in (await ana.send("/poll start P-1", expect="refusal")).text
     assert "Add visas" in (await ben.send("/poll P-1")).text
     assert (await ben.click("Read version 1")).text.startswith("Fund travel?\nVersion 1 of 2")
@@ -103,7 +103,7 @@ async def test_holiday_lengthens_the_vote_on_a_draft_once(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/group pause "3 dec to 4 dec"')
     await ana.send('/poll open "Fund travel?" draft:yes')
-    assert "closes Thu 10 Dec" in (await ana.send("/poll start P-1")).text
+    assert "Closes Thu 10 Dec" in (await ana.send_dm("/poll start P-1")).text
 
 
 async def test_channel_is_told_when_a_quick_draft_opens(world: World) -> None:

@@ -54,7 +54,7 @@ async def test_one_vote_changes_the_outcome_under_each_method(world: World) -> N
         await open_poll_and_vote(actors, number, arguments, votes)
     await world.advance(days=7)
     for number, (arguments, votes, expected) in enumerate(OUTCOME_CASES, 1):
-        shown = (await actors[0].send(f"/poll show P-{number}")).text
+        shown = (await actors[0].send(f"/poll show P-{number} minutes")).text
         assert expected in " ".join(shown.split()), (arguments, votes)
 
 

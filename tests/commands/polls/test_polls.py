@@ -49,7 +49,7 @@ async def test_quorum_counts_abstentions_and_excludes_absent_members(world: Worl
     assert "at least 3 members" in card
     await ana.send("/poll vote P-1 yes")
     await ben.send("/poll vote P-1 abstain")
-    assert "At least 3 people must vote." in (await cleo.send("/poll show P-1")).text
+    assert "if at least 3 members vote." in (await cleo.send("/poll show P-1")).text
     await cleo.send("/poll vote P-1 abstain")
     assert "Passed. Yes: 1. No: 0. Abstained: 2." in (await world.advance(days=7)).get_poll_outcome()
 
@@ -147,7 +147,7 @@ async def test_concurrent_votes_by_one_member_leave_one_ballot(world: World) -> 
     lines = [f"/poll vote P-1 {choice}" for choice in ("yes", "no", "abstain") * 5]
     await asyncio.gather(*(world.dispatch(ben.make_request(line), expect="success") for line in lines))
     await world.advance(days=7)
-    assert "1 of 4 members voted" in (await ana.send("/poll show P-1")).text
+    assert "1 of 4 voted" in (await ana.send("/poll show P-1")).text
 
 
 async def test_concurrent_close_requests_close_the_poll_once(world: World) -> None:

@@ -100,7 +100,7 @@ async def test_check_in_keeps_one_card_and_decides_nothing(world: World) -> None
     assert "Previous round: Slowly 2, Well 1." in card
     assert not [word for word in ("needed", "on-binding") if word in card]
     assert "Closed. Slowly 2, Well 1." in (await ben.send("/poll show P-1")).text
-    assert "This is an informal check-in, so no decision will be recorded" in (await ben.send("/poll show P-2")).text
+    assert "This check-in decides nothing" in (await ben.send("/poll show P-2")).text
     for line in ("/decision list", "/meeting show M-1", "/digest show"):
         assert not re.search(r"How is it going\? Closed", (await ana.send(line)).text)
     assert "How is it going?" not in (await ana.send("/meeting show M-1")).text

@@ -153,7 +153,7 @@ async def test_spelling_correction_keeps_votes_and_is_announced(world: World) ->
     )
     await world.advance(days=1)
     details = (await ben.send("/poll P-1")).text
-    assert "Yes: 3. No: 1." in details
+    assert "Passed, 3 to 1." in details
     assert (
         "Tue 1 Dec, ana: The spelling was corrected: “Hire” changed to “Fire”.\nExisting votes were not affected."
     ) in details

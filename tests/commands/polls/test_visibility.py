@@ -108,7 +108,7 @@ async def test_proposer_is_offered_to_close_when_everyone_has_voted(world: World
     assert closed.text.startswith("✓ Passed. Yes: 4. No: 0.")
     late = await ana.click("Close now", expect="refusal")
     assert late.text.startswith("This item has changed since you opened it. The latest version is shown below.")
-    assert "Passed." in late.text
+    assert "Passed, 4 to 0." in late.text
 
 
 async def test_autocomplete_suggests_polls_awaiting_a_vote_first(world: World) -> None:

@@ -131,11 +131,12 @@ async def test_managers_see_who_has_not_voted_before_and_after_reminding(world: 
     ana, ben, cleo, _ = await create_group(world)
     await ben.send('/poll "Adopt?"')
     await ben.send("/vote P-1 yes")
-    missing = "Civil society: dan\nGovernment: ana\nPrivate sector: cleo"
-    assert f"3 have not responded.\n{missing}" in (await ben.send("/poll P-1")).text
+    missing = "waiting for ana\nPrivate sector: 0 of 1, waiting for cleo\nCivil society: 0 of 1, waiting for dan"
+    assert missing in (await ben.send("/poll P-1")).text
     await ben.send("/poll remind P-1")
     assert missing in (await ana.send("/poll P-1")).text
     assert "No response yet" not in (await cleo.send("/poll show P-1 section:voters")).text
     await ben.send('/poll "In secret?" votes:secret')
     await ben.click("Yes", on="P-2")
-    assert missing not in (await ben.send("/poll P-2")).text
+    assert "waiting for" not in (await cleo.send("/poll P-1")).text
+    assert "waiting for" not in (await ben.send("/poll P-2")).text

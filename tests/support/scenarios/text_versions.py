@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor
 
 KEEP, PUBLISH = "Keep the data of members secret", "Publish the data of members"
@@ -9,4 +10,4 @@ KEEP, PUBLISH = "Keep the data of members secret", "Publish the data of members"
 
 async def count_current_votes(actor: Actor) -> int:
     """Return the number of votes that the details of P-1 currently show."""
-    return int((await actor.send("/poll P-1")).text.partition("Turnout: ")[2].partition(" ")[0])
+    return read_turnout((await actor.send("/poll P-1")).text)[0]

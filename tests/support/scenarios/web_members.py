@@ -81,9 +81,9 @@ async def open_emailed_poll(site: Site, question: str = "Shall we meet on Monday
 
 
 async def read_poll_result(site: Site) -> str:
-    """Advance past the close of P-1 and return its details as Ana sees them."""
+    """Advance past the close of P-1 and return its figures as Ana sees them."""
     await site.world.advance(days=6)
-    return (await site.world.get_actor("ana").send("/poll show P-1")).text
+    return (await site.world.get_actor("ana").send("/poll show P-1 minutes")).text
 
 
 async def submit_as_guest(

@@ -10,7 +10,7 @@ from bot.contracts.interactions import Reply
 from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.pagination import require_page_exists
 from bot.framework.router import CommandRouter
-from bot.i18n import Bold, Text, verbatim_text
+from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import ListComments, ShowCommentDisposition, ShowObjection
@@ -53,10 +53,7 @@ def render_objections_for_poll_details(ctx: Context, poll: Poll) -> RelatedDetai
 def _render_discussion(ctx: Context, poll: Poll, raised: list[Objection]) -> Iterable[Block]:
     replies = comments.list_replies(ctx.tx, raised)
     supporters = objections.list_supporters(ctx.tx, poll.id) if raised else []
-    timeline = list_timeline(ctx, poll, raised[: cards.MAX_OBJECTIONS_SHOWN], MAX_REASONS_IN_DETAILS)
-    if timeline:
-        yield Paragraph(Bold(Text("Discussion")))
-    for entry in timeline:
+    for entry in list_timeline(ctx, poll, raised[: cards.MAX_OBJECTIONS_SHOWN], MAX_REASONS_IN_DETAILS):
         match entry.content:
             case Objection() as objection:
                 if not objection.is_comment:

@@ -21,11 +21,11 @@ async def test_threshold_is_an_option_and_not_part_of_the_question(ana: Member) 
     await ana.run_command("poll open", question="Adopt it?", threshold="2/3")
     await ana.run_command("poll open", question="Pasted? threshold:2/3")
     details = (await ana.run_command("poll show", poll="P-1")).text
-    assert "2/3 of the votes" in details
+    assert "two thirds" in details
     assert "threshold:" not in details
     pasted = (await ana.run_command("poll show", poll="P-2")).text
     assert "Pasted? threshold:2/3" in pasted, "the text of a field is never parsed again"
-    assert "A simple majority is required." in pasted
+    assert "Passes with a majority" in pasted
 
 
 async def test_member_is_picked_or_named(simulation: Simulation, ana: Member) -> None:

@@ -163,4 +163,4 @@ async def test_removed_member_keeps_the_locale_of_their_only_group(world: World)
 async def test_first_poll_closes_in_the_timezone_of_the_new_group(world: World) -> None:
     (ana,) = world.get_actors("ana")
     await ana.send('/group create "Tea" zone:Nairobi ask:"Adopt?"')
-    assert "18:00 in Nairobi" in (await ana.send("/poll show P-1")).text
+    assert "Tue 8 Dec, 18:00" in (await ana.send("/poll show P-1")).text

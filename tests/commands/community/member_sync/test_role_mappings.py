@@ -32,7 +32,7 @@ async def test_first_click_by_a_role_holder_casts_a_vote(world: World, ana: Acto
     assert read_turnout((await ana.send('/poll "Adopt?"')).get_post()) == (0, 15), "who has two roles counts once"
     assert "You voted Yes (stakeholder group: delegates). You" in (await first.click("Yes")).text
     assert "You voted Yes (stakeholder group: ngo). You" in (await both.click("Yes")).text, "the earlier role"
-    assert "Turnout: 2 of 15" in (await ana.send("/poll show P-1")).text
+    assert "2 of 15 voted." in (await ana.send("/poll show P-1")).text
     for rejected in (await zoe.click("Yes", expect="refusal"), await zoe.send("/join", expect="refusal")):
         assert rejected.text == ROLE_REQUIRED_MESSAGE
 

@@ -206,7 +206,7 @@ async def test_removals_do_not_change_an_open_recall(world: World, steering_grou
     for line in ('@chi "Critic"', '@zoe "Stranger"', '@yul "Proposer" cancel:yes'):
         await ana.send(f"/member remove {line}")
     await chi.send("/vote P-2 yes")
-    assert "Turnout: 2 of 8" in await read_reply(ana, "/poll show P-2")
+    assert "2 of 8 voted." in await read_reply(ana, "/poll show P-2")
 
 
 async def test_no_voter_is_excluded_while_nominations_are_open(world: World, steering_group: list[Actor]) -> None:

@@ -206,7 +206,7 @@ async def test_affiliation_cap_still_applies_to_an_erased_voter(world: World) ->
     await erase_own_data(actors["cora"])
     assert any(table == "roll_entry" for table, _ in await list_data_traces(world, "leaf"))
     await world.advance(days=20)
-    assert "Yes: 3. No: 1." in flatten_reply(await actors["ana"].send("/poll show P-1"))
+    assert "Passed, 3 to 1." in flatten_reply(await actors["ana"].send("/poll show P-1"))
 
 
 async def test_erased_voters_timezone_counts_until_the_poll_closes(world: World) -> None:

@@ -16,6 +16,7 @@ from tests.support.scenarios.poll_group import (
     send_batch,
     send_before_jobs,
 )
+from tests.support.scenarios.read_models import run_query
 
 PROPOSE_TWO_THIRDS = "/charter propose roberts-two-thirds"
 
@@ -173,7 +174,7 @@ async def test_poll_can_tighten_the_charter(world: World) -> None:
     card = opened.get_post()
     assert read_turnout(card) == (0, 4)
     assert "at least 3 members" in card
-    assert "Required to pass: 3/4" in (await ana.send("/poll show P-1")).text
+    assert "Passes with three quarters" in (await ana.send("/poll show P-1")).text
 
 
 async def test_non_binding_poll_can_use_another_method(world: World) -> None:
@@ -413,12 +414,11 @@ async def test_new_charter_does_not_affect_open_polls(world: World) -> None:
     await world.advance(days=7)
     assert "Version 3" in (await ana.send("/charter show")).text
     shown = (await ana.send("/poll show P-1")).text
-    assert "A simple majority is required." in shown
-    assert "The poll follows version 2 of the decision rules." in shown
+    assert "Passes with a majority" in shown
     await world.restart()
     await world.advance(days=13)
-    minutes = (await ana.send("/poll show P-1")).text
-    assert "\n✓ Passed." in minutes
+    minutes = (await ana.send("/poll show P-1 minutes")).text
+    assert "Passed." in minutes
     assert "version 2" in minutes
 
 
@@ -432,7 +432,8 @@ async def test_scheduled_poll_uses_the_charter_in_force_at_opening(world: World)
     short, long, loose = [(await ana.send(f"/poll show P-{number}")).text for number in (1, 2, 3)]
     assert "Cancelled." in short
     assert "Cancelled." in loose
-    assert "The poll follows version 2 of the decision rules." in long
+    assert "Passes with two thirds" in long
+    assert (await run_query(ana, "polls/{poll}", poll="P-2"))["charter_version"] == 2
 
 
 async def test_only_one_charter_proposal_can_be_open(world: World) -> None:

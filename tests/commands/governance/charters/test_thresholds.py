@@ -69,8 +69,8 @@ async def test_one_organization_has_one_vote(world: World) -> None:
     await cast_votes_by_choice(actors, "P-2", no="cid")
     await world.advance(days=10)
     passed, tied = [collapse_spaces((await actors["ana"].send(f"/poll show P-{number}")).text) for number in (1, 2)]
-    assert "Passed. Yes: 1. No: 0." in passed
-    assert "Rejected. Yes: 1. No: 1." in tied
+    assert "Passed, 1 to 0." in passed
+    assert "Rejected, with 1 in favour and 1 against." in tied
 
 
 async def test_evenly_split_affiliation_casts_no_vote(world: World) -> None:

@@ -105,7 +105,7 @@ async def test_uncontested_ballot_can_reject_all_candidates(world: World, steeri
     ana, ben, chi, dan, *_ = steering_group
     await open_nominations(ana, ben, chi, options="seats:2")
     await advance_past_poll(world)
-    assert "Each candidate is voted on separately." in await read_reply(dan, "/poll show P-3")
+    assert "Each candidate is voted on separately." in await read_reply(dan, "/poll show P-3 voters")
     form = await dan.open_form("/vote P-3")
     assert [choice.value for choice in form.fields[0].choices] == ["#1", "#2", "no"]
     await dan.submit_form(form, choice="#1|no", expect="refusal")
