@@ -52,7 +52,7 @@ def decline_invitation(ctx: Context, command: DeclineInvitation) -> Reply:
     member = selectors.get_member(ctx, None)
     invitations.decline_or_unsubscribe(ctx, member)
     reply = Reply.from_text(Text("You will receive no further emails from {group}.", group=ctx.group.name))
-    return replace(reply, is_user_erased=True, receipt_subject=Text("Invitation declined"))
+    return replace(reply, is_user_erased=True)
 
 
 @router.command()

@@ -229,7 +229,8 @@ def render_all_approved(names: Sequence[str], remaining_count: int) -> Reply:
 
 def render_declined(name: str) -> Reply:
     """Render the reply that a request to join was declined."""
-    return Reply.from_text(Text("{label} {name}", label=Bold(Text("Request declined:")), name=name))
+    text = Text("{label} {name}", label=Bold(Text("Request declined:")), name=name)
+    return replace(Reply.from_text(text), receipt_subject=text)
 
 
 def render_not_same_person_reply(name: str) -> Reply:
