@@ -111,6 +111,14 @@ async def test_a_page_does_not_outlive_its_link(site: Site, thief: WebClient, ba
     assert "This page has expired" in page.visible_text
 
 
+async def test_a_link_without_a_group_names_none(site: Site, thief: WebClient) -> None:
+    ana, _ = await add_coordinator_without_chat(site)
+    await ana.send('/action add "Book the room" who:Kaja')
+    page = await thief.get(await wait_for_link(site, "Unsubscribe"))
+    assert "Harmattan" not in page.text
+    assert is_refused(await forge_click(thief, page, "member decline"))
+
+
 async def test_a_refusal_keeps_what_was_typed(thief: WebClient, ballot: WebPage) -> None:
     page = await post_from(thief, ballot, {"path": "poll edit", "f-text": "A text that took long to write."})
     assert is_refused(page)
