@@ -5,6 +5,8 @@ from __future__ import annotations
 from playwright.async_api import Page
 
 from tests.support.scenarios.emailed_links import add_coordinator_without_chat, wait_for_link
+from tests.support.scenarios.invitations import send_invitations
+from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.browser import Browser
 from tests.support.web.site import Site
 
@@ -58,3 +60,12 @@ async def test_coordinator_works_from_her_emails(site: Site, browser: Browser) -
         await press(page, "Continue", "Publish the report?")
         assert page.url == poll_url
         assert await page.get_by_role("button", name="Edit", exact=True).is_visible()
+
+
+async def test_invitee_completes_a_task_without_accepting_first(site: Site, browser: Browser) -> None:
+    ana = await create_web_group(site, is_public=False)
+    await send_invitations(site, ana)
+    await ana.send('/action add "Book the room" who:Kaja')
+    async with browser.open_page() as page:
+        await page.goto(await wait_for_link(site, "Read and respond"))
+        await press(page, "Mark as done", "Completed")
