@@ -13,7 +13,7 @@ from tests.support.samples.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll
 from tests.support.scenarios.offices import advance_past_poll, cast_ballots, open_nominations
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.scenarios.web_sessions import submit_command
+from tests.support.scenarios.web_sessions import request_link, sign_in, submit_command
 from tests.support.web.site import Site, get_email_link, get_email_text
 
 
@@ -34,7 +34,7 @@ async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> 
     nomination_emails = await collect_emails(site, days=1)
     for address in (KAJA, HLA):
         assert "Who leads in 2028?" in get_email_text(nomination_emails[address])
-        visitor = site.make_client()
+        visitor = await sign_in(site, await request_link(site, address))
         page = await visitor.get(get_email_link(nomination_emails[address]))
         form = await visitor.click("Nominate yourself", page)
         home = await visitor.get("/harmattan")

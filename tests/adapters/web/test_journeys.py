@@ -6,7 +6,7 @@ from playwright.async_api import expect
 
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.browser import Browser
-from tests.support.web.site import Site
+from tests.support.web.site import Site, get_email_link
 
 
 async def test_vote_from_an_email_takes_two_presses_and_reasons_appear_after_the_close(
@@ -32,6 +32,5 @@ async def test_vote_from_an_email_takes_two_presses_and_reasons_appear_after_the
         await expect(main).not_to_contain_text("holiday")
 
         await site.world.advance(days=5)
-        await page.goto(f"{site.url}/harmattan/polls")
-        await page.get_by_role("link", name="Meet on Monday?").click()
+        await page.goto(get_email_link(email))
         await expect(main).to_contain_text("It is a holiday here.")
