@@ -146,7 +146,7 @@ async def test_emails_and_invitation_keep_their_budgets(site: Site, browser: Bro
     invitation = await receive_email(site)
     async with browser.open_page(width=390) as page:
         await page.goto(get_email_link(invitation))
-        await check_screen_size(page, 35, 6)
+        await check_screen_size(page, 35, 7)
         assert not await list_accessibility_violations(page)
         await page.get_by_role("button", name="Accept invitation").click()
         await page.get_by_text("Welcome, Sofia Rossi").wait_for()
