@@ -11,9 +11,7 @@ from datetime import datetime
 from typing import Any, Final
 
 from bot.domain.audit_chain import AuditValue
-from bot.i18n import Text
 from bot.ids import ParticipantNumber, PersonId
-from bot.rendering.reply_json import serialize_text
 from commands.action_items import domain
 from commands.common.context import Context
 from storage import action_items, audit
@@ -65,26 +63,10 @@ def record_change(
             assignment.was_declined = kind == ActionItemAudit.DECLINED
             _notify_of_gain(ctx, item, assignment, assigner or ctx.membership.participant_number)
     is_withdrawn = is_automatic and kind == ActionItemAudit.CANCELLED
-    if is_automatic and kind == ActionItemAudit.COMPLETED:
-        _notify_of_dropped_part(ctx, item, audit_seq)
-    else:
-        _notify_of_loss(ctx, item, kind, before, audit_seq, is_correction=ctx.is_undo or is_withdrawn)
+    _notify_of_loss(ctx, item, kind, before, audit_seq, is_correction=ctx.is_undo or is_withdrawn)
     if kind == ActionItemAudit.EDITED:
         notify_of_edit(ctx, item, audit_seq)
     reschedule_reminders_and_refresh_card(ctx, item)
-
-
-def _notify_of_dropped_part(ctx: Context, item: ActionItem, audit_seq: int) -> None:
-    """Tell the creator, in one notice, that an action item has ended although its last part was never done."""
-    headline = Text(
-        "“{text}” was closed without its last part, because that person is no longer assigned.",
-        text=item.text,
-    )
-    for person_id in notifications.list_person_ids_for_participants(ctx.tx, item.group_id, [item.creator_number]):
-        change_notices.delete_change_notices(
-            ctx.tx, person_id, item.group_id, item.short_id, [ActionItemAudit.DECLINED]
-        )
-        change_notices.add_change_notice(ctx, audit_seq, item.text, [person_id], headline=serialize_text(headline))
 
 
 def _notify_of_loss(

@@ -390,10 +390,8 @@ def render_added(item: ActionItem, planned: Forecast, now: datetime) -> Reply:
 
 
 def format_assignment(item: ActionItem) -> LazyText:
-    """Say who has an action item after a change of assignees, which may also have ended it."""
+    """Say who has an action item after a change of assignees."""
     title = Bold(shorten_item_text(item))
-    if item.ended_at is not None:
-        return format_item_summary(item)
     if not item.assignees:
         return Text("{title} is now unassigned.", title=title)
     return Text("{title} is now assigned to {assignees}.", title=title, assignees=item.assignee_names)
@@ -413,7 +411,7 @@ def format_edit(item: ActionItem, before: ItemSnapshot, now: datetime) -> LazyTe
     return join_sentences(
         sentence,
         _format_sharing(item) if item.is_for_each != before.is_for_each else None,
-        recurrence if item.series != before.dates.series and item.ended_at is None else None,
+        recurrence if item.series != before.dates.series else None,
     )
 
 
