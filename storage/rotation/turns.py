@@ -81,7 +81,7 @@ class AssigneeStatus(StrEnum):
     OVERRIDDEN = "overridden"
     """A coordinator chose somebody else."""
     REPLANNED = "replanned"
-    """They had not answered when an earlier turn changed hands, and the order then chose somebody else."""
+    """An earlier turn changed hands, and the order then chose somebody else."""
     UNAVAILABLE = "unavailable"
     """They are away, cannot be reached, or do not take part any more."""
 

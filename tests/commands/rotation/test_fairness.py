@@ -154,19 +154,39 @@ async def test_undo_gives_a_stand_in_their_own_turn_back(world: World) -> None:
     assert not (await world.advance(days=1)).list_dms("dan")
 
 
-@pytest.mark.parametrize(
-    ("sender", "line", "name"), [("cleo", "accept T-2", "cleo"), ("ana", "assign T-2 @dan", "dan")]
-)
-async def test_stand_in_keeps_a_turn_that_was_accepted_or_assigned(
-    world: World, sender: str, line: str, name: str
-) -> None:
+async def test_backup_who_has_accepted_the_next_turn_does_not_serve_twice_running(world: World) -> None:
+    ana, ben, cleo, *_ = await create_group(world)
+    await ana.send(CREATE_LIST)
+    await world.advance(days=8)
+    await cleo.send("/rotation accept T-2")
+
+    await ben.send("/rotation decline T-1")
+    await cleo.send("/rotation accept T-1")
+
+    assert await list_next_turns(world) == ["7 cleo", "14 dan", "21 ben"]
+    assert "No longer your turn" in "".join((await world.advance(days=1)).list_dms("cleo"))
+
+
+async def test_undo_leaves_a_stand_ins_turn_with_whoever_has_accepted_it_since(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send(CREATE_LIST)
-    await world.get_actor(sender).send(f"/rotation {line}")
+    await world.advance(days=8)
+    await ana.send("/rotation assign T-1 @cleo")
+    await world.get_actor("dan").send("/rotation accept T-2")
 
-    await ana.send(f"/rotation assign T-1 @{name}")
+    await ana.click("Undo")
 
-    assert (await list_turn_holders(world))[:2] == [name, name]
+    assert (await list_turn_holders(world))[:2] == ["ben", "dan"]
+
+
+async def test_coordinator_can_assign_two_turns_running(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(CREATE_LIST)
+    await ana.send("/rotation assign T-2 @dan")
+
+    await ana.send("/rotation assign T-1 @dan")
+
+    assert (await list_turn_holders(world))[:2] == ["dan", "dan"]
 
 
 # Who is left out, and who is told
