@@ -292,11 +292,13 @@ def test_headings_apply_and_unknown_roles_give_no_vote(text: str, role: Role, st
         *(
             (", ".join(values), "government", Role.OBSERVER, "Reef")
             for values in permutations(("government", "observer", "Reef"))
-            if values[:2] != ("government", "observer")  # In the order of the columns, the region follows.
         ),
         ("Reef, Inc., private sector", "private sector", Role.MEMBER, "Reef, Inc."),
         ("Alumni Association, academia", "academia", Role.MEMBER, "Alumni Association"),
         ("government, member, Africa, Reef", "government", Role.MEMBER, "Reef"),
+        ("government, member, Latin America & the Caribbean", "government", Role.MEMBER, ""),
+        ("government, member, African Union", "government", Role.MEMBER, "African Union"),
+        ("government, , Highlands", "government", Role.MEMBER, ""),
         ("Reef, member, non-voting", "", Role.OBSERVER, "Reef"),
         ("government, IETF liaison", "government", Role.OBSERVER, ""),
         ("goverment", "", Role.MEMBER, "goverment"),

@@ -202,7 +202,7 @@ def test_invalid_line_is_rejected(line: str) -> None:
         "ana, government, boss, Africa, Reef",
         "ana, government, member, Africa, ACME, 2028-12-31, more",
         "ana, " + "g" * 101,
-        "ana, government, member, " + "r" * 61,
+        "ana, government, member, " + "r" * 61 + ", Reef",
         "ana, government, member, Africa, " + "a" * 101,
     ],
 )
