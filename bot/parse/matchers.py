@@ -14,8 +14,6 @@ from bot.dates.durations import is_duration
 from bot.dates.predicates import (
     ARBITRARY_REFERENCE_TIME,
     START_DATE_PREPOSITIONS,
-    TOPIC_PREPOSITIONS,
-    WORDS_MEANING_OF,
     find_days_ago,
     find_weekday,
     is_choice_of_two_recurrences,
@@ -40,10 +38,6 @@ MAX_WORDS_PER_VALUE: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
 NAME_SEPARATOR_PATTERN: Final = r"[,;，、،|\n]| (?:{and}|&) "
 _NEXT_MEETING: Final = r"(?:(?:{by}|{before}|{until}|{for}) ?)?(?:{the} |{our} )?(?:{next meeting}|next call)"
-_TARGET_MEETING: Final = (
-    r"(?:(?:{to}|{for}|{at}|{in}|{on}|{by}|{until}) (?:{the} |{our} )?)?(?:{next meeting}|next call)"
-)
-_DETERMINERS: Final = make_keyword_set("the our")
 _AND: Final = make_keyword_set("and &")
 _MENTION: Final = re.compile(r"@[^\s,;?!:'’]+|<[@!][^\s>]+>")
 CHANNEL_MENTION_PATTERN: Final = re.compile(r"#(?![0-9]+$)[\w.-]+|<#[0-9]+>")
@@ -56,21 +50,6 @@ _TRAILING: Final = f" :{LIST_SEPARATORS}"
 def is_next_meeting(phrase: str) -> bool:
     """Return whether a phrase means "by the next meeting" in one of the input languages."""
     return compile_localized_pattern(_NEXT_MEETING).fullmatch(phrase) is not None
-
-
-def strip_next_meeting(text: str) -> str:
-    """Remove the words that say where a text goes: "Budget next meeting" gives "Budget".
-
-    Where that meeting is the subject, as in "Date of next meeting", the text is returned unchanged.
-    """
-    if start := compile_localized_pattern(f"{_TARGET_MEETING}[,:]? (?![|])").match(text):
-        return text[start.end() :]
-    end = compile_localized_pattern(rf"(?<=[^\s|]),? {_TARGET_MEETING}$").search(text)
-    if end is None:
-        return text
-    rest = text[: end.start()]
-    word = rest.split()[-1].casefold()
-    return text if word in _DETERMINERS | WORDS_MEANING_OF | TOPIC_PREPOSITIONS else rest
 
 
 def is_short_id(token: Token) -> bool:
