@@ -68,7 +68,7 @@ async def try_around_limit(world: World, step: str, limit: timedelta) -> list[bo
             HOUR / 2,
         ),
         (TIMES, "ana /poll choose P-1 1", 2 * DAY),
-        (('ana /action add "Draft"', "ana /action done A-1"), "ana Undo", DAY + SECOND),
+        (('ana /action add "Draft"', "ana /action done A-1"), "ana Undo", HOUR),
         (ROTATION, "ben /rotation accept T-1", 8 * DAY),
         (ROTATION, "ben /rotation swap turn:T-1 who:@cleo", 8 * DAY),
         (ROTATION, "cleo /rotation swap turn:T-2 who:@ben for:T-1", DAY),
