@@ -14,6 +14,7 @@ from bot.i18n.input_words import compile_localized_pattern
 from bot.parse.matchers import CHANNEL_MENTION_PATTERN, NAME_SEPARATOR_PATTERN, SELF_KEYWORDS
 from bot.parse.resolver import resolve_person
 from commands.common.context import Context
+from commands.common.lookups import non_member_error
 from commands.reminders import views
 from commands.reminders.commands import AUDIENCE_KEYWORDS, AudienceKeyword
 from commands.reminders.domain import AUTHOR, WHOLE_GROUP, Audience
@@ -98,7 +99,7 @@ def _get_member(ctx: Context, name: str) -> Member:
     if member and not member.is_active:
         raise not_found_error(Text("{name} is not an active member. Choose someone else.", name=person.name))
     if member is None:
-        raise not_found_error(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
+        raise non_member_error(ctx, "to", person.name, name, Text("Add and remind"))
     return member
 
 

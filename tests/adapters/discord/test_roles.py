@@ -122,3 +122,22 @@ async def test_role_is_mentioned_only_if_whoever_linked_it_could(
         await driver.advance(hours=12)
     is_mentioned = any(f"<@&{DISCORD_ROLE_ID}>" in str(request.body) for request in discord_bot.server.requests)
     assert is_mentioned is may_mention
+
+
+async def test_first_command_adds_the_holders_of_a_role(discord_bot: DiscordHarness) -> None:
+    role_id = add_server_roles(discord_bot)["ngo"]
+    add_holder(discord_bot, "ben", role_id)
+    ana = discord_bot.add_user("ana", administrator=True)
+    refusal = await ana.run_line(f"member add <@&{role_id}>")
+    await ana.submit_modal(await ana.click("Create a group", refusal.data), zone="Nairobi")
+    assert "Ben" in (await ana.run_line("member list")).text
+
+
+async def test_continued_command_adds_whom_it_mentioned_and_no_namesake(discord_bot: DiscordHarness) -> None:
+    ana = discord_bot.add_user("ana", administrator=True)
+    ben, eve = map(discord_bot.add_user, ("ben", "eve"))
+    refusal = await ana.run_line(f"member add <@{ben.user_id}>")
+    for user, name in ((ben, "robin"), (eve, "ben")):
+        discord_bot.server.users[user.user_id] = payloads.make_user(user.user_id, name)
+    await ana.submit_modal(await ana.click("Create a group", refusal.data), zone="Nairobi")
+    assert "Only members" in (await eve.run_line("member list")).text

@@ -28,13 +28,8 @@ MAX_LISTED_REQUESTS = 10
 """The number of requests that are listed with their buttons."""
 
 
-def render_awaiting_approval(
-    coordinators: Sequence[Member], deferred_note: LazyText | None, *, can_read: bool
-) -> Reply:
-    """Render the reply that the coordinators were asked to approve the caller.
-
-    `deferred_note` says what becomes of the command that led them to join, if there was one.
-    """
+def render_awaiting_approval(coordinators: Sequence[Member], *, can_read: bool) -> Reply:
+    """Render the reply that the coordinators were asked to approve the caller."""
     asked = Plural(
         "{names} has been asked to approve your request to join.",
         "{names} have been asked to approve your request to join.",
@@ -42,9 +37,7 @@ def render_awaiting_approval(
         names=format_coordinator_names(coordinators),
     )
     text = Text("{notice} Until then, you have read-only access.", notice=asked) if can_read else asked
-    return Reply.from_parts(
-        StatusLine(None, join_sentences(asked, deferred_note) if deferred_note else text, Tone.WARNING)
-    )
+    return Reply.from_parts(StatusLine(None, text, Tone.WARNING))
 
 
 # For coordinators
