@@ -65,7 +65,12 @@ is_reusable() (
     [ "$("$venv/bin/python" -c "$describe")" = "$interpreter" ] && . "$venv/bin/activate" && [ "$VIRTUAL_ENV" -ef "$venv" ]
 ) 2> /dev/null
 
+# The output of the latest installer, which is shown only if it fails.
+log=$(mktemp)
+
 report_failure() {
+    cat "$log"
+    rm "$log"
     echo "The set-up did not finish, and the lines above say why. If the package index did not answer,"
     echo "check the connection, HTTPS_PROXY and PIP_INDEX_URL. Then run the same command again."
     if [ "$system" = "Darwin x86_64" ]; then
@@ -84,28 +89,30 @@ if ! has_pip; then
 fi
 
 install_with_pip() {
-    PIP_USER=0 "$python" -m pip --python "$venv/bin/python" install --disable-pip-version-check --no-deps "$@"
+    PIP_USER=0 "$python" -m pip --python "$venv/bin/python" install --disable-pip-version-check --no-deps "$@" \
+        > "$log" 2>&1
 }
 
 install_with_uv() {
-    "$venv/bin/uv" pip install --python "$venv/bin/python" "$@"
+    "$venv/bin/uv" pip install --python "$venv/bin/python" "$@" > "$log" 2>&1
 }
 
-echo "Installing uv…"
+echo "[1/3] Installing uv…"
 sed -n '/^uv==/,/[^\\]$/p' requirements-dev.txt > "$venv/uv.txt"
-install_with_pip --quiet --require-hashes -r "$venv/uv.txt"
+install_with_pip --require-hashes -r "$venv/uv.txt"
 
 # uv ignores pip's configuration, so pass on the index and the certificate. If uv still fails, pip is the fallback.
 eval "$("$python" -m pip config list | sort -r | sed -n \
     -e "s/^.*\.index-url='/export UV_DEFAULT_INDEX='/p" -e "s/^.*\.cert='/export SSL_CERT_FILE='/p")"
 
-echo "Installing the libraries…"
+echo "[2/3] Installing the libraries…"
 install_with_uv --require-hashes -r "$lock" || install_with_pip --require-hashes -r "$lock"
 
-echo "Installing Convenor…"
+echo "[3/3] Installing Convenor…"
 install_with_uv --no-deps --editable . || install_with_pip --editable .
 [ $# = 0 ] || install_with_uv "$@"
 
 # An environment for development can also run Convenor.
 printf '%s\n' "$(make_stamp requirements.txt)" "$(make_stamp "$lock")" > "$venv/ready"
 trap - EXIT
+rm "$log"
