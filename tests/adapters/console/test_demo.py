@@ -37,7 +37,7 @@ async def test_every_step_succeeds_and_produces_its_excerpts(pooled_database_url
     assert simulation.clock.now() - DEMO_START_TIME >= timedelta(days=14)
 
 
-async def test_demo_lasts_under_a_minute_and_fits_78_columns(pooled_database_url: str) -> None:
+async def test_demo_lasts_under_a_minute_and_fits_120_lines_of_78_columns(pooled_database_url: str) -> None:
     pauses: list[float] = []
     output: list[str] = []
 
@@ -51,6 +51,7 @@ async def test_demo_lasts_under_a_minute_and_fits_78_columns(pooled_database_url
     assert "".join(output).count("Your week in") == 1
     digest = "".join(output).partition("Your week in")[2]
     assert digest.index("Overdue") < digest.index("Done"), "what is overdue must not seem to be done"
+    assert len(lines) <= 120
     assert max(map(display_width, lines)) <= 78
     assert ["", ""] not in [lines[index : index + 2] for index in range(len(lines) - 1)]
 
