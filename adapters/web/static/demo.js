@@ -76,17 +76,44 @@ document.addEventListener("submit", ({ target: form }) => {
   (matchMedia("(pointer: coarse)").matches ? log : getField()).focus({ preventScroll: true });
 });
 
+// Moving the clock by a week takes a few seconds.
+document.addEventListener("submit", ({ target: form }) => {
+  if (form.matches(".demo-bar, .tour")) form.setAttribute("aria-busy", "true");
+});
+
+let sentLine = "";
+
+// The field is emptied on sending, and not by the reply, because the next command may be half typed by then.
+document.addEventListener("submit", (event) => {
+  sentLine = event.target.id === "composer" && event.defaultPrevented ? getField().value : "";
+  if (sentLine) getField().value = "";
+});
+
+document.addEventListener("reset", (event) => {
+  if (event.target.id === "composer") event.preventDefault();
+});
+
+/** Put a line that could not be sent back into the field. */
+function restoreFailedLine() {
+  if (!document.getElementById("failure") || !sentLine) return;
+  getField().value ||= sentLine;
+  sentLine = "";
+}
+
 let newestId;
 
-/** Scroll to the beginning of a new message that is too long to be seen whole. */
+/** Scroll to the beginning of the bot's new messages, such as a card and its receipt, if they do not all fit. */
 function showNewestMessage() {
   const newest = document.querySelector(".log .message:last-child");
   if (newest && newest.id !== newestId) {
     const log = newest.closest(".log");
-    log.scrollTop = Math.min(0, log.clientHeight - newest.offsetHeight);
+    const first = log.querySelector(`[id="${newestId}"] ~ .message:has(.content)`) ?? newest;
+    const height = newest.offsetTop + newest.offsetHeight - first.offsetTop;
+    log.scrollTop = Math.min(0, log.clientHeight - height);
   }
   newestId = newest?.id;
 }
 
+new MutationObserver(restoreFailedLine).observe(document, { childList: true, subtree: true });
 new MutationObserver(showNewestMessage).observe(document, { childList: true, subtree: true });
 showNewestMessage();
