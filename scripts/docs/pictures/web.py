@@ -32,12 +32,17 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
         seed.mkdir()
         await seed_demo(seed)
         async with DemoSite(seed, get_free_port()) as demo:
-            await take_screenshots(browser, "demo", demo.url, width=1366, max_height=800)
+            await take_screenshots(browser, "demo", demo.url, width=1366, max_height=786)
             async with browser.open_page() as page:
                 await open_overview_as_amina(page, demo.url)
                 await page.evaluate(REMOVE_DEMO_CONTROLS)
                 await fit_viewport(page, 1366, 1295)
                 await save_screenshots(page, "dashboard")
+                await page.goto(f"{demo.url}{GROUP_PATH}/D-2")
+                await page.evaluate(REMOVE_DEMO_CONTROLS)
+                await page.locator(".foot").evaluate("footer => footer.remove()")
+                await fit_viewport(page, 1280, 1100)
+                await save_screenshots(page, "consensus")
             for name, path, height in (("register", GROUP_PATH, 960), ("decision", DECISION_PATH, 1040)):
                 # Only the demo's home page signs a visitor in, so these are the public's pages.
                 await take_screenshots(browser, name, demo.url + path, max_height=height, script=REMOVE_DEMO_CONTROLS)
