@@ -1,4 +1,4 @@
-"""Responses to replies by email. Each has a heading, which is its subject, and one button to a web page."""
+"""Responses to replies by email. Each begins with its subject as a heading, and has one button to a web page."""
 
 from __future__ import annotations
 
@@ -138,13 +138,20 @@ def _format_voting_hint(poll: Poll, choices: Sequence[str]) -> LazyText:
     return Text("You can also reply to this email with {options} on the first line.", options=listed)
 
 
-def _render_response(subject: LazyText, message: LazyText, label: LazyText, poll: Poll) -> Reply:
+def _render_headings(headline: LazyText, poll: Poll) -> tuple[Heading, Heading]:
+    """Render a subject that names the poll, and the shorter headline with which the email begins."""
+    return Heading(Text("{label}: {title}", label=headline, title=poll.question)), Heading(headline)
+
+
+def _render_response(headline: LazyText, message: LazyText, label: LazyText, poll: Poll) -> Reply:
     button = button_for(label, partial(ShowPoll, poll=poll), poll.group_id)
-    return Reply.from_parts(Heading(subject), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE)
+    return Reply.from_parts(
+        _render_headings(headline, poll), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE
+    )
 
 
 def _render_form_prompt(
-    subject: LazyText, message: LazyText, label: LazyText, poll: Poll, *, text: str = "", choice: str = ""
+    headline: LazyText, message: LazyText, label: LazyText, poll: Poll, *, text: str = "", choice: str = ""
 ) -> Reply:
     """Render a response whose button opens the form with what the sender wrote, so that they can edit it."""
     call = partial(SubmitEmailReplyFromWeb, poll=poll)
@@ -153,7 +160,9 @@ def _render_form_prompt(
     if choice:
         call = partial(call, choice=choice)
     button = button_for(label, call, poll.group_id, open_form=True)
-    return Reply.from_parts(Heading(subject), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE)
+    return Reply.from_parts(
+        _render_headings(headline, poll), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE
+    )
 
 
 def render_vote_counted(poll: Poll, group: GroupProfile, choice: str, reason: str, coordinator: str) -> Reply:
@@ -166,9 +175,8 @@ def render_vote_counted(poll: Poll, group: GroupProfile, choice: str, reason: st
     if not coordinator:
         warning = Text("If you did not send this vote, please change it.")
     button = button_for(Text("Change vote"), partial(ShowPoll, poll=poll), poll.group_id)
-    subject = Text("Vote recorded: {vote}", vote=vote)
     lines = join_lines(text, format_inference_warning(poll, group), change, warning)
-    return Reply.from_parts(Heading(subject), lines, ButtonRow((button,)))
+    return Reply.from_parts(_render_headings(Text("Vote recorded"), poll), lines, ButtonRow((button,)))
 
 
 def render_vote_refused(poll: Poll, reason: LazyText) -> Reply:
@@ -183,9 +191,12 @@ def render_unclear_vote_response(poll: Poll, text: str) -> Reply:
         wrote = Text("No vote was found in your email.")
     if warning := format_reply_warning(poll):
         deadline = Text("You can agree or object until {closes}.", closes=ShortDateTime(poll.closes_at))
-        subject = Text("Your reply was not counted: {question}", question=poll.question)
         return _render_form_prompt(
-            subject, join_lines(wrote, warning, deadline), Text("Agree or object"), poll, text=text
+            Text("Your reply was not counted"),
+            join_lines(wrote, warning, deadline),
+            Text("Agree or object"),
+            poll,
+            text=text,
         )
     message = join_lines(wrote, Text("Your vote has not been counted yet."))
     return _render_form_prompt(Text("Confirm your vote"), message, Text("Read and vote"), poll, text=text)
@@ -193,9 +204,9 @@ def render_unclear_vote_response(poll: Poll, text: str) -> Reply:
 
 def render_answer_prompt(poll: Poll, text: str) -> Reply:
     """Offer to post a reply as an answer. It may have a signature or be automatic, so its author checks it first."""
-    subject = Text("Your reply was not posted: {question}", question=poll.question)
+    headline = Text("Your reply was not posted")
     if poll.state != PollStatus.OPEN:
-        return _render_response(subject, Text("This question no longer takes answers."), Text("Read all"), poll)
+        return _render_response(headline, Text("This question no longer takes answers."), Text("Read all"), poll)
     button = button_for(
         Text("Check and post"), partial(AnswerQuestion, poll=poll, text=text.strip()), poll.group_id, open_form=True
     )
@@ -203,7 +214,9 @@ def render_answer_prompt(poll: Poll, text: str) -> Reply:
         "Replies by email are not read as answers. You can post yours on the web page until {closes}.",
         closes=ShortDateTime(poll.closes_at),
     )
-    return Reply.from_parts(Heading(subject), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE)
+    return Reply.from_parts(
+        _render_headings(headline, poll), message, ButtonRow((button,)), error_code=ErrorCode.INCOMPLETE
+    )
 
 
 def render_confirm_other_sender_prompt(poll: Poll, text: str, choice: str, sender: str) -> Reply:
@@ -212,9 +225,10 @@ def render_confirm_other_sender_prompt(poll: Poll, text: str, choice: str, sende
         Text("Someone sent an email reply on your behalf from {address}.", address=sender),
         Text("They wrote: “{text}”", text=_make_excerpt(text)),
         Text("No vote has been counted."),
+        Text("Did you send this reply?"),
     )
     return _render_form_prompt(
-        Text("Did you send this reply?"), message, Text("Yes, that was me"), poll, text=text, choice=choice
+        Text("Reply from another address"), message, Text("Yes, that was me"), poll, text=text, choice=choice
     )
 
 
@@ -230,7 +244,7 @@ def render_vote_change_prompt(poll: Poll, choice: str, reason: str) -> Reply:
         Text("If you did not request this change, you can ignore this email."),
     )
     return _render_form_prompt(
-        Text("Change your vote?"), message, Text("Change vote"), poll, text=reason, choice=choice
+        Text("Your vote was not changed"), message, Text("Change vote"), poll, text=reason, choice=choice
     )
 
 
@@ -279,7 +293,7 @@ def render_invitation_unanswered(group: GroupProfile, poll: Poll | None) -> Repl
 
 
 def render_email_revoked() -> Reply:
-    """Render the response to a reply whose email is older than a sign-out or a restore."""
+    """Render the response to a reply whose email is older than a sign-out, a restore or the end of a membership."""
     message = join_lines(
         Text("The email that you replied to can no longer be used for voting."),
         Text("No vote has been counted."),

@@ -82,9 +82,9 @@ async def test_reply_to_a_colleague_needs_confirming(mailbox: ReplyMailbox) -> N
     reminder = (await collect_emails(mailbox.site, days=4))[KAJA]
     thread = {"In_Reply_To": "<lunch@colleague.example>", "References": str(reminder["Message-ID"])}
     await mailbox.send_reply(reminder, "Yes", **thread)
-    assert (await mailbox.wait_for_email())["Subject"] == "Confirm your vote", "she answers a colleague"
+    assert (await mailbox.wait_for_email())["Subject"] == "Confirm your vote: Meet in May?", "she answers a colleague"
     await mailbox.send_reply(reminder, "Yes")
-    assert (await mailbox.wait_for_email())["Subject"] == "Vote recorded: yes"
+    assert "has been recorded: yes" in get_email_text(await mailbox.wait_for_email())
 
 
 async def test_invitation_leaked_to_the_list_is_revoked(mailbox: ReplyMailbox) -> None:
