@@ -22,7 +22,7 @@ from commands.optional.elections.services import candidacy, new_election
 from commands.optional.elections.services.candidacy import Withdrawal
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.voting import NominateCandidate
-from commands.polls.selectors.receipts import find_outlook
+from commands.polls.selectors.receipts import can_see_cards
 from storage.polls.polls import Poll
 
 router = CommandRouter(Poll)
@@ -39,7 +39,7 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     posted = Text("Nominations close {closes}.", closes=ShortDateTime(poll.closes_at))
     undo = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
     line, *rest = forecast.address_to_group(ctx, planned).confirm(
-        join_sentences(Text("Election opened."), posted if find_outlook(ctx, poll) else None), undo
+        join_sentences(Text("Election opened."), None if can_see_cards(ctx) else posted), undo
     )
     warning = StatusLine(None, views.format_ending_terms(outgoing), Tone.WARNING) if outgoing else None
     return Reply(

@@ -12,7 +12,7 @@ from commands.common.context import Context
 from commands.common.delivery import forecast
 from commands.polls.selectors.forecasts import make_opening_forecast
 from commands.polls.selectors.prospects import find_prospect_for_notice
-from commands.polls.views import consensus, records
+from commands.polls.views import consensus, labels, records
 from commands.polls.views.lists import make_poll_list_item
 from storage.groups import groups
 from storage.polls import participation
@@ -20,15 +20,21 @@ from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
 
-def find_outlook(ctx: Context, poll: Poll) -> LazyText | None:
-    """Give an open poll's deadline and promise for a receipt, or return None if the sender can see its card or page."""
+def can_see_cards(ctx: Context) -> bool:
+    """Return whether the caller acts in one of the group's channels, or on its pages."""
     channel = ctx.request.channel.without_thread
-    if poll.state != PollStatus.OPEN or ctx.tx.capabilities.get(channel).renders_web_pages:
-        return None
-    if channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
+    has_pages = ctx.tx.capabilities.get(channel).renders_web_pages
+    return has_pages or channel in groups.list_channel_addresses(ctx.tx, ctx.group.id)
+
+
+def find_outlook(ctx: Context, poll: Poll) -> LazyText | None:
+    """Give an open poll's deadline and effect for a receipt, or return None if the sender can see its card or page."""
+    if poll.state != PollStatus.OPEN or can_see_cards(ctx):
         return None
     prospect = find_prospect_for_notice(ctx.tx, poll, ctx.now)
-    return records.format_outlook(poll, prospect) if poll.is_record else consensus.format_deadline(poll, prospect)
+    if poll.is_record:
+        return records.format_deadline(poll, prospect)
+    return join_sentences(consensus.format_deadline(poll, prospect), labels.format_non_binding_notice(poll))
 
 
 def confirm_opening(ctx: Context, poll: Poll, sentence: LazyText, buttons: Iterable[Button] = ()) -> Reply:

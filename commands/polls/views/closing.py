@@ -18,18 +18,16 @@ from commands.polls.domain.changes import (
     PostingUndone,
     TimeChosen,
 )
-from commands.polls.domain.details import PollDetails
+from commands.polls.domain.outcome import PollOutcome
 from commands.polls.views import labels, lists
 from commands.polls.views.confirmations import format_saved_reason
 from storage.polls.polls import Poll
 
 
-def render_outcome(closed: PollDetails) -> Reply:
-    """Render the outcome of a poll that the caller has closed."""
-    outcome = closed.outcome
-    assert outcome is not None, "the poll has ended"
-    text = join_sentences(outcome.explanation, outcome.silence.sentence if outcome.silence else None)
-    return Reply.from_parts(replace(outcome.status_line, text=text), ButtonRow(list_choose_time_buttons(closed.poll)))
+def render_poll_closed(poll: Poll, outcome: PollOutcome | None) -> Reply:
+    """Confirm that a poll has closed. The `outcome` is for a caller who cannot see its card."""
+    line = replace(outcome.status_line, text=outcome.full_explanation) if outcome else Text("Poll closed.")
+    return Reply.from_parts(line, ButtonRow(list_choose_time_buttons(poll)))
 
 
 def list_choose_time_buttons(poll: Poll) -> tuple[Button, ...]:

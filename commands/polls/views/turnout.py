@@ -60,6 +60,8 @@ def format_group_rows(
     if result and result.overall_row.is_withheld and not poll.rules.is_secret:  # One of a shared row has vetoed it.
         rows = [row for row in rows if not row.is_withheld]
     rows = [row for row in rows if row.eligible_count]
+    # A row that combines everybody would only repeat the total.
+    rows = [row for row in rows if not (row.combined_names and row.eligible_count == details.eligible_count)]
     has_groups = any(name for row in rows for name in row.stakeholder_names)
     lines: list[TextArg] = [Bold(total)] if total else []
     for row in rows:

@@ -302,12 +302,12 @@ async def test_objector_is_not_called_silent(site: Site) -> None:
     async def read_page() -> str:
         return await fetch_page_as(cleo, "/harmattan/P-1")
 
-    assert re.search("unless somebody objects.*you will be counted as agreeing", await read_page())
+    assert re.search("unless somebody objects.*Silence counts as agreement", await read_page())
     await cleo.send('/object P-1 "Too often"')
     await ana.send('/poll edit P-1 text:"Except in August." confirmed:yes')
     text = await read_page()
     assert "if that is resolved" in text
-    assert "you will be counted as agreeing" not in text
+    assert "Silence counts as agreement" not in text
 
     await cleo.send("/objection resolve O-1")
     await site.world.advance(days=7)

@@ -459,7 +459,7 @@ async def test_a_reply_counts_only_until_a_sign_out(
         ana = await create_web_group(reply_mailbox.site, is_public=False)
         emails = await send_poll_to_invitees(site, ana)
         await reply_mailbox.send_reply(emails[KAJA], "yes")
-        assert (await reply_mailbox.wait_for_email())["Subject"] == "Vote recorded: yes"
+        assert "has been recorded: yes" in get_email_text(await reply_mailbox.wait_for_email())
 
         hla = await sign_in(site, await request_link(site, HLA))
         await hla.click("Sign out everywhere", await hla.get("/account"))

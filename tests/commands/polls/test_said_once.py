@@ -35,6 +35,34 @@ async def test_receipt_has_the_deadline_only_away_from_the_card(world: World, li
     assert " Dec" in (await ana.send_dm(line.format("Coffee?"))).text
 
 
+@pytest.mark.all_modules
+@pytest.mark.parametrize("sees_card", [True, False])
+@pytest.mark.parametrize(
+    ("line", "fact"),
+    [
+        ('/poll "Sign?" method:consensus binding:no', "non-binding"),
+        ("/poll close P-1 confirmed:yes", "Lima"),
+        ('/meet "thursday 14:00"', "3 Dec, 14:00"),
+    ],
+)
+async def test_receipt_leaves_a_fact_to_the_card_beside_it(world: World, line: str, fact: str, sees_card: bool) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(f'/poll "Where?" {OPTIONS}')
+    await ana.send("/vote P-1 Lima")
+
+    receipt = await (ana.send if sees_card else ana.send_dm)(line)
+
+    assert (fact in receipt.text) != sees_card
+    assert any(fact in post for post in receipt.posts)
+
+
+async def test_outsider_reads_a_small_groups_turnout_once(world: World) -> None:
+    ana, *_ = await create_group(world, members=MEMBERS)
+    await ana.send('/poll "Rent the hall?"')
+    await ana.send("/vote P-1 yes")
+    assert re.findall(r"\d of \d", await read(world.get_actor("zed"))) == ["1 of 6"]
+
+
 async def test_task_for_the_whole_group_gets_no_forecast(world: World) -> None:
     ana, *_ = await create_group(world)
     assert "notified" in await read(ana, '/action add "Read" who:"@ben, @cleo"')
@@ -50,6 +78,7 @@ async def test_objector_is_not_told_what_silence_does(world: World, settings: st
     views = [(await ben.send('/object P-1 "Too soon"')).get_post(), await fetch_page_as(ben, "/~1/P-1")]
     views += [await read(ben, f"/poll show P-1 {section}") for section in ("", "ballot", "voters")]
     assert not [view for view in views if silence.search(view)]
+    assert views[1].count("Too soon") == 1
 
 
 async def test_details_of_a_plain_vote_have_at_most_60_words(world: World) -> None:

@@ -18,7 +18,7 @@ THURSDAY = datetime(2026, 12, 3, 14, 0, tzinfo=UTC)
 async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     planned = await ana.send('/meet "Monthly call" thursday 14:00 link:https://call.example.org/tea')
-    assert "Monthly call is Thu 3 Dec, 14:00" in planned.text
+    assert "starts Thu 3 Dec, 14:00" in planned.get_post()
     await ana.send('/action add "Book the room" who:@ben due:tomorrow')
     await ana.send('/poll open "Adopt the budget?" method:consent closes:"8 dec 12:00"')
     await cleo.send('/object P-1 "It forgets the islands"')
