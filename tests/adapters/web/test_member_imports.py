@@ -186,15 +186,16 @@ async def test_page_asks_about_an_unknown_column(site: Site) -> None:
 
 async def test_new_group_takes_its_stakeholder_groups_from_an_explained_column(site: Site) -> None:
     hana = site.make_client()
-    values = {"name": "Tea", "people": SECTORS, "own_name": "Hana", "own_mail": "hana@example.org", "zone": "Nairobi"}
+    people = SECTORS.replace("Government", "Growers")
+    values = {"name": "Tea", "people": people, "own_name": "Hana", "own_mail": "hana@example.org", "zone": "Nairobi"}
     fields = {f"f-{name}": value for name, value in values.items()}
     form = await hana.get(make_create_first_group_url(site.platform.links))
     asked = await hana.click("Continue", form, **fields)
     assert "aria-invalid" not in asked.text
     assert "Column “Sector”" in asked.visible_text
-    assert SECTORS in asked.text
+    assert people in asked.text
     preview = await hana.click("Continue", asked, **fields, **{"f-columns sector=": "stakeholder"})
     await hana.click("Send me the link", preview)
     (email,) = site.mail_server.take_emails()
     await hana.click("Create and invite", await hana.get(get_email_link(email)))
-    assert "with 1 stakeholder group." in (await hana.get("/~1")).visible_text
+    assert "with 5 stakeholder groups." in (await hana.get("/~1")).visible_text, "the form's four, and the column's"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.adapters.discord.native_commands import TYPED_PATHS
+from tests.adapters.discord.native_commands import SIGNATURES, TYPED_PATHS
 from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import get_select
 
@@ -33,7 +33,7 @@ async def test_members_see_at_most_forty_rows_and_only_setup_is_hidden(ana: Memb
 
 async def test_every_typed_command_is_suggested(ana: Member) -> None:
     for path in TYPED_PATHS:
-        assert (await search_commands(ana, path))[0] == path
+        assert (await search_commands(ana, path))[0] == SIGNATURES[path].command.get_usage_name()
 
 
 async def test_suggestions_follow_roles_and_modules(ana: Member, ben: Member) -> None:
@@ -139,7 +139,7 @@ async def test_decisions_and_public_calls_need_no_row(simulation: Simulation, an
     decisions = await ben.run_command("decision list")
     assert "D-1" in (await ben.select_options("Adopt the draft?", on=decisions.data)).text
     assert "Adopt the draft?" in (await ben.run_line("decision show D-1")).text
-    assert "call" in await search_commands(ana, "consensus")
+    assert await search_commands(ana, "consensus") == ["consensus"]
     await ana.run_line("group settings public:yes")
     await simulation.advance(days=2)
     form = await ana.select_options("Public comment", on=(await ana.run_command("new")).data)

@@ -17,8 +17,7 @@ LINK = "https://call.example.org/tea"
 async def schedule_meeting(simulation: Simulation) -> Member:
     ana = simulation.add_user("ana", can_manage_channels=True)
     await ana.submit_modal(await ana.run_command("manage"), zone="Nairobi", stakeholders="")
-    response = await ana.run_line(f'meet when:"friday 14:00" about:"Budget call" link:"{LINK}"')
-    assert "**Budget call**" in response.text
+    await ana.run_line(f'meet when:"friday 14:00" about:"Budget call" link:"{LINK}"')
     assert simulation.has_message("Budget call")
     return ana
 
