@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct, PrivilegedAct
 from bot.framework.events import PollEnded
-from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
+from bot.framework.feature import EntityLookup, Feature, LinkPermission, OutboxMessageType, handle_job, listen_for
 from bot.framework.router import collect_handlers
 from bot.i18n import Plural, Text
 from commands.community.privacy import commands, domain, handlers, jobs, listeners, notifications, selectors
@@ -17,6 +17,9 @@ feature = Feature[UnitOfWork](
     name="privacy",
     description=Text("Data stored about you, and how to export or erase it"),
     commands=collect_handlers(handlers.router),
+    link_permissions={
+        commands.PostponeAutomaticErasure: LinkPermission(None, needs_button=True),
+    },
     jobs=(
         handle_job(retention.SWEEP_JOB, jobs.warn_idle_people_and_count_down_erasures, long_running=True),
         handle_job(domain.ERASURE_WARNING_DELIVERED_JOB, jobs.start_erasure_notice_period),

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from bot.framework.feature import Feature, OutboxMessageType
+from bot.framework.feature import Feature, LinkPermission, OutboxMessageType
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.integrations.email_replies import handlers, notifications
+from commands.integrations.email_replies import commands, handlers, notifications
 from storage.services import sent_emails
 from storage.session import UnitOfWork
 
@@ -13,5 +13,10 @@ feature = Feature[UnitOfWork](
     name="email",
     description=Text("Voting and commenting by email"),
     commands=collect_handlers(handlers.router),
+    link_permissions={
+        commands.SubmitEmailReplyFromWeb: LinkPermission(
+            "poll", ("choice", "text", "kind", "hash"), needs_button=True, sends_receipt=True
+        ),
+    },
     message_types=(OutboxMessageType(sent_emails.RESPONSE_MESSAGE_KIND, notifications.render_queued_response),),
 )

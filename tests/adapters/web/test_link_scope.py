@@ -4,12 +4,64 @@ from __future__ import annotations
 
 import pytest
 
-from adapters.common.links.scope import LINK_PERMISSIONS
 from bot.framework.payloads import decode_payload, encode_payload
 from tests.support.harness import World
 from tests.support.scenarios.emailed_links import add_coordinator_without_chat, forge_click, post_from, wait_for_link
 from tests.support.scenarios.web_sessions import NEEDS_SESSION, submit_command
 from tests.support.web.site import Site, WebClient, WebPage
+
+REVIEWED_PERMISSIONS = """\
+action decline: action
+action done: action note
+action edit: action due extend (button)
+action remind: action (button)
+action reopen: action
+action show: action
+answer add: poll text hash (receipt)
+appeal decide: decision disposition text (button)
+comment list: poll page
+comment reply: objection text
+decision accept: decision (button)
+decision appeal: decision reason (button)
+decision determine: poll designation rationale effect (button)
+decision respond: decision text designation effect (button)
+decision show: decision
+election nominate: poll statement
+election withdraw: poll (button)
+email reply: poll choice text kind hash (button) (receipt)
+liaison accept: request
+liaison claim: request text
+liaison decline: request reason
+liaison dispute: request reason
+liaison respond: request text interim due
+liaison show: request
+meeting confirm: meeting (button)
+meeting rsvp: meeting answer
+meeting show: meeting section
+member accept: -
+member approve: who decline stakeholder same_person (button) (receipt)
+member decline: -
+member join: - stakeholder (receipt)
+minutes show: meeting
+objection maintain: objection
+objection raise: poll text resolve kind opinion organisation (receipt)
+objection resolve: objection vote hash (receipt)
+objection respond: objection text resolution
+objection show: objection
+objection support: objection (receipt)
+poll show: poll section page
+poll vote: poll choice reason hash position (receipt)
+privacy keep: - (button)
+reminder dismiss: reminder
+reminder done: reminder sent
+reminder mute: reminder
+reminder snooze: reminder until
+rotation accept: turn
+rotation decline: turn reason
+rotation show: rotation section
+rotation swap: turn who (button)
+"""
+"""Each command with its item and other parameters. Whoever is forwarded an email can run it, so add one with care."""
 
 
 def get_values(page: WebPage, label: str) -> dict[str, str]:
@@ -40,8 +92,18 @@ async def ballot(site: Site, thief: WebClient) -> WebPage:
     return await thief.get(link)
 
 
+async def test_features_allow_only_what_has_been_reviewed(world: World) -> None:
+    lines = []
+    for path, permission in sorted(world.app.engine.registry.link_permissions.items()):
+        params = " ".join((permission.item_param or "-", *permission.other_params))
+        button = " (button)" if permission.needs_button else ""
+        receipt = " (receipt)" if permission.sends_receipt else ""
+        lines.append(f"{path}: {params}{button}{receipt}")
+    assert lines == REVIEWED_PERMISSIONS.splitlines()
+
+
 async def test_the_list_names_real_commands_and_parameters(world: World) -> None:
-    for path, permission in LINK_PERMISSIONS.items():
+    for path, permission in world.app.engine.registry.link_permissions.items():
         names = {permission.item_param, *permission.other_params} - {None}
         assert names <= world.app.engine.signatures[path].params_by_name.keys(), path
 
