@@ -12,6 +12,7 @@ from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from bot.contracts.interactions import Form
 from bot.domain.members import Role
+from bot.i18n.catalog import list_languages, translate_text
 from bot.parse.member_lists import PastedMemberList, list_invited_stakeholders
 from storage import action_items
 from storage.action_items import ActionItemStatus
@@ -377,3 +378,22 @@ async def test_title_in_a_typed_list_names_no_parameter(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send("/action import Action items:\nFor the next meeting:\nben to print it confirmed:yes")
     assert await world.read_db(list_tasks) == [("Print it", "ben", None)]
+
+
+@pytest.mark.parametrize("language", list_languages())
+async def test_example_list_has_a_due_date_in_every_language(world: World, language: str) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(f"/settings language:{language}")
+    example = translate_text("/action import @ben to draft the summary by tomorrow | @ana to book the room", language)
+    await ana.send(f"{example} confirmed:yes")
+    assert [task[1:] for task in await world.read_db(list_tasks)] == [("ben", "2026-12-02"), ("ana", None)]
+
+
+async def test_french_pour_sets_a_deadline_only_before_a_date(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/action import Relire pour vendredi | Traduire pour Sam | Louer pour deux semaines confirmed:yes")
+    assert await world.read_db(list_tasks) == [
+        ("Relire", None, "2026-12-04"),
+        ("Traduire pour Sam", None, None),
+        ("Louer pour deux semaines", None, None),
+    ]
