@@ -52,6 +52,7 @@ from bot.dates.tokenizer import (
     split_phrase_by_patterns,
     to_grammar_terms,
 )
+from bot.dates.units import DAY
 from bot.errors import ParseError
 from bot.i18n import Code, Text, join_or, verbatim_text
 from bot.i18n.input_words import get_input_languages
@@ -66,7 +67,6 @@ class UnreadEndError(UnknownRecurrenceError):
 
 
 _RRULE_PREFIX: Final = r"(?i)\s*(rrule:)?\s*[a-z]+\s*="
-_DAY: Final = timedelta(days=1)
 _UNITS: Final = {
     "hour": (Frequency.HOURLY, 1),
     "h": (Frequency.HOURLY, 1),
@@ -431,7 +431,7 @@ def _iter_rules(parts: _RuleParts) -> Iterator[RRule]:
         elif rule.freq is not Frequency.HOURLY:
             # 24:00 becomes 23:59 so that it stays on its day. In a daily rule it is the same as 00:00.
             last = timedelta(0) if rule.freq is Frequency.DAILY else END_OF_DAY
-            minutes = {(last if time == _DAY else time) / timedelta(minutes=1) for time in hours}
+            minutes = {(last if time == DAY else time) / timedelta(minutes=1) for time in hours}
             minute = min(minutes) % 60
             if minute.is_integer() and all(total % 60 == minute for total in minutes):
                 yield replace(rule, hours=tuple(sorted(int(total) // 60 for total in minutes)), minute=int(minute))

@@ -8,11 +8,11 @@ from datetime import timedelta
 from typing import Final
 
 from bot.dates.tokenizer import MONTH_PATTERN, collect_regex_group_names
+from bot.dates.units import DAY
 from bot.frozen import frozen
 
 END_OF_DAY: Final = timedelta(hours=23, minutes=59)
 _HALF_DAY: Final = timedelta(hours=12)
-_DAY: Final = timedelta(days=1)
 
 HOURS_BY_DAY_PART: Final = {"morning": (0, 9, 12), "afternoon": (12, 14, 18), "evening": (17, 18, 24)}
 """The earliest, default and latest hour of each part of the day."""
@@ -65,14 +65,14 @@ def parse_time_of_day(groups: Mapping[str, str]) -> TimeOfDay | None:
         return TimeOfDay(tuple(timedelta(hours=hour) + adjustment for hour in _NAMED_HOURS[name]))
     digits = groups.get("clock") or groups["whole"]
     time = _parse_clock_time(digits) if "clock" in groups else timedelta(hours=int(digits))
-    if time is None or time > _DAY:
+    if time is None or time > DAY:
         return None
     if half := groups.get("half"):
         if not timedelta(hours=1) <= time < timedelta(hours=13):
             return None
         return TimeOfDay((time % _HALF_DAY + (_HALF_DAY if half == "pm" else timedelta(0)) + adjustment,))
     leading_zero = digits.startswith("0")
-    if not timedelta(0) <= time + adjustment <= _DAY or (time == _DAY and groups.keys().isdisjoint({"clock", "h"})):
+    if not timedelta(0) <= time + adjustment <= DAY or (time == DAY and groups.keys().isdisjoint({"clock", "h"})):
         return None
     if "clock" in groups or "h" in groups or leading_zero:
         # "5:30" and "2h" can be am or pm. "2:30" is taken literally, because people write it about daylight

@@ -6,9 +6,9 @@ from datetime import timedelta
 from enum import StrEnum
 from typing import Final
 
-from bot.domain.notifications import DAY, MAX_HOLIDAY
+from bot.dates.units import DAY, WEEK
+from bot.domain.notifications import MAX_HOLIDAY
 
-WEEK: Final = timedelta(days=7)
 MAX_REMINDER_LEAD_TIME: Final = timedelta(days=6)
 """The planner must see an inbox item this long before its deadline."""
 NEWS_PERIOD: Final = WEEK + DAY

@@ -8,6 +8,7 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import ButtonStyle
+from bot.dates.units import DAY, WEEK
 from bot.domain.schemas import PAGE_SIZE, CursorPage, PersonRef, make_breaks
 from bot.framework.calls import button_for, by_number
 from bot.framework.permissions import can_use_command, list_allowed_actions, list_unavailable_actions
@@ -17,7 +18,6 @@ from bot.framework.visibility import is_short_id_visible
 from bot.i18n import Text, verbatim_text
 from bot.ids import ParticipantNumber
 from commands.action_items import commands, domain, permissions, schemas, selectors
-from commands.action_items.domain import DAY, WEEK
 from commands.action_items.views import cards
 from commands.common.context import Context
 from storage import action_items, audit

@@ -7,7 +7,6 @@ import hmac
 import json
 from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from dataclasses import field, replace
-from datetime import timedelta
 from typing import Final, Generic
 from weakref import WeakValueDictionary
 
@@ -31,6 +30,7 @@ from bot.contracts.interactions import (
     SystemActor,
     UserLocale,
 )
+from bot.dates.units import MINUTE
 from bot.domain.schemas import RequestBody, Schema
 from bot.engine.dispatcher import Engine
 from bot.engine.queries import run_queries
@@ -49,7 +49,6 @@ from bot.system import generate_key
 
 MAX_REQUESTS_PER_MINUTE: Final = 60
 """The limit per account, and per network for requests without a valid token."""
-_MINUTE: Final = timedelta(minutes=1)
 _PROBLEM_CODES: Final = {
     ErrorCode.NOT_ALLOWED: ProblemCode.NOT_ALLOWED,
     ErrorCode.NOT_FOUND: ProblemCode.NOT_FOUND,
@@ -103,7 +102,7 @@ class ApiService(Generic[T]):
         self._engine = engine
         self._clock = clock
         self._can_create_group = can_create_group
-        self._rate_limiter = SlidingWindowRateLimiter(clock, MAX_REQUESTS_PER_MINUTE, _MINUTE)
+        self._rate_limiter = SlidingWindowRateLimiter(clock, MAX_REQUESTS_PER_MINUTE, MINUTE)
         self._key_locks = WeakValueDictionary[str, asyncio.Lock]()
 
     async def authenticate(self, http_request: fastapi.Request) -> Caller:
@@ -138,7 +137,7 @@ class ApiService(Generic[T]):
         store = self._engine.store
         now = self._clock.now()
         grant = await store.read(lambda tx: tx.find_token_grant(secret, now))
-        if grant and (grant.last_used_at is None or now - grant.last_used_at >= _MINUTE):
+        if grant and (grant.last_used_at is None or now - grant.last_used_at >= MINUTE):
             await store.write(lambda tx: tx.set_token_used(grant.key, now))
         return grant
 

@@ -24,6 +24,7 @@ from bot.blocks import (
 from bot.contracts.interactions import Reply
 from bot.dates.series import Series
 from bot.dates.timezones import format_due_date, to_local_date
+from bot.dates.units import DAY, WEEK
 from bot.domain.members import MemberAccess
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
 from bot.framework.params import CLEARED
@@ -67,7 +68,7 @@ from commands.action_items.commands import (
     ShowActionItem,
     TakeActionItem,
 )
-from commands.action_items.domain import DAY, WEEK, Access, ItemSnapshot, PastedItem
+from commands.action_items.domain import Access, ItemSnapshot, PastedItem
 from commands.common.delivery.forecast import Forecast
 from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 

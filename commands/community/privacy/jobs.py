@@ -11,7 +11,7 @@ from datetime import timedelta
 from typing import Final
 
 from bot.addresses import ChannelRef
-from bot.domain.notifications import DAY
+from bot.dates.units import DAY
 from bot.ids import PersonId
 from commands.common.context import Context
 from commands.community.privacy import domain, notifications, services

@@ -14,7 +14,7 @@ from functools import partial
 from bot.addresses import ChannelRef
 from bot.dates.series import find_break
 from bot.dates.timezones import move_local_time, to_local_date
-from bot.domain.notifications import DAY
+from bot.dates.units import DAY, WEEK
 from bot.framework.calls import button_for
 from bot.framework.inbox import ONLY_VERSION, DigestTime, DueDigest, InboxItem, NotificationPolicy, Rank, RenderedDigest
 from bot.framework.summaries import SummaryContext
@@ -22,7 +22,6 @@ from bot.i18n import LazyText, Text
 from bot.ids import ParticipantNumber, PersonId
 from commands.common.context import Context
 from commands.digests.commands import ShowDigest
-from commands.digests.domain import WEEK
 from commands.digests.notifications.issues import format_reader_title, render_digest
 from commands.digests.selectors.content import collect_digest
 from commands.digests.selectors.schedules import get_reader_timezone

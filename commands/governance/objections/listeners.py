@@ -6,14 +6,13 @@ from bot.framework.events import MemberDeactivated, MemberLeft, MembersRemoved
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import format_participant
 from commands.common.context import Context
-from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.domain import Submission
 from commands.governance.objections.services import raising, responding, settling
 from commands.governance.objections.views import confirmations
 from commands.polls.domain.events import PollReworded, VoteChanged
 from storage.account import delivery_log
 from storage.objections import objections
-from storage.objections.objections import ObjectionKind, ObjectionStatus
+from storage.objections.objections import UNRESOLVED_STATUSES, ObjectionKind, ObjectionStatus
 
 
 def sync_objection_with_vote(ctx: Context, event: VoteChanged) -> LazyText | None:

@@ -17,7 +17,6 @@ from bot.i18n import Text, verbatim_text
 from commands.common.context import Context
 from commands.governance.objections import permissions, schemas
 from commands.governance.objections.commands import (
-    UNRESOLVED_STATUSES,
     DeleteComment,
     EditComment,
     HideComment,
@@ -44,7 +43,13 @@ from commands.polls.selectors.versions import list_changes_since_objection
 from storage.groups.tables import Participant
 from storage.members.references import StakeholderGroupIndex
 from storage.objections import comments, objections
-from storage.objections.objections import Objection, ObjectionStatus, ObjectionSupporter, ResponseDisposition
+from storage.objections.objections import (
+    UNRESOLVED_STATUSES,
+    Objection,
+    ObjectionStatus,
+    ObjectionSupporter,
+    ResponseDisposition,
+)
 from storage.polls.annotations import get_annotations
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus

@@ -9,7 +9,7 @@ from typing import Final
 from bot.blocks import Footnote
 from bot.contracts.auth import NEW_LINK_DELAY_AFTER_REVOCATION
 from bot.contracts.interactions import Reply
-from bot.domain.notifications import DAY
+from bot.dates.units import DAY
 from bot.errors import CommandError, invalid_argument_error, not_found_error
 from bot.framework.calls import unparsed
 from bot.framework.router import CommandRouter

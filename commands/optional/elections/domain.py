@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.dates.timezones import end_of_day, start_of_day
-from bot.domain.notifications import DAY
+from bot.dates.units import DAY
 
 MIN_FULL_NOMINATION_PERIOD = timedelta(days=7)
 """The shortest nomination period if a coordinator's term can end (as at CNCF)."""

@@ -5,7 +5,8 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import Final
 
-WEEK: Final = timedelta(days=7)
+from bot.dates.units import WEEK
+
 DEFAULT_RESPONSE_PERIOD: Final = 4 * WEEK
 """The time allowed for a response if no due date is given."""
 DUE_SOON_OR_RECENT_CHANGE_PERIOD: Final = timedelta(days=4)

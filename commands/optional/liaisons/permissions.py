@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.blocks import Button
+from bot.dates.units import WEEK
 from bot.domain.members import Role
 from bot.errors import CommandError, permission_denied_error
 from bot.framework.calls import button_for
@@ -170,9 +171,7 @@ def would_request_be_unsolicited(ctx: Context, other: LiaisonTargetGroup) -> boo
     return (
         recent[0].is_unsolicited
         or recent[0].request.state == LiaisonStatus.DECLINED
-        or any(
-            side.request.state == LiaisonStatus.DECLINED and side.changed_at > ctx.now - domain.WEEK for side in recent
-        )
+        or any(side.request.state == LiaisonStatus.DECLINED and side.changed_at > ctx.now - WEEK for side in recent)
         or [side.request.state for side in recent[: domain.WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED]]
         == [LiaisonStatus.WITHDRAWN] * domain.WITHDRAWALS_BEFORE_COUNTING_AS_UNSOLICITED
     )
@@ -214,7 +213,7 @@ def require_can_send(ctx: Context, other: LiaisonTargetGroup) -> None:
         )
         raise CommandError(text, buttons=buttons)
     ended = [side.changed_at for side in recent if not side.is_open]
-    if ended and (allowed_at := max(ended) + domain.WEEK) > ctx.now:
+    if ended and (allowed_at := max(ended) + WEEK) > ctx.now:
         raise CommandError(
             Text(
                 "You can send another request to {group} from {day}.",
@@ -222,7 +221,7 @@ def require_can_send(ctx: Context, other: LiaisonTargetGroup) -> None:
                 day=ShortDay(allowed_at),
             )
         )
-    if liaisons.count_unsolicited(tx, group.id, ctx.now - domain.WEEK) >= domain.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
+    if liaisons.count_unsolicited(tx, group.id, ctx.now - WEEK) >= domain.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT:
         text = Text(
             "{group} has reached its weekly limit for requests from groups that are not linked to it. Try"
             " again next week, or become a member of that group first.",

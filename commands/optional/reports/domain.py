@@ -7,20 +7,19 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
-from datetime import date, datetime, time, timedelta
+from datetime import date, datetime, time
 from typing import Final
 
-from bot.dates.days import from_month_index, to_month_index
+from bot.dates.days import MONTHS_PER_PERIOD, from_month_index, to_month_index
 from bot.dates.recurrence_text import MONTH_NAMES
 from bot.dates.timezones import local_to_utc
 from bot.dates.tokenizer import MONTH_PATTERN, MONTHS, normalize_phrase, to_grammar_terms
+from bot.dates.units import DAY
 from bot.errors import ParseError
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDay, Text
 from bot.i18n.input_words import compile_localized_pattern, list_all_input_languages, load_vocabulary, make_keyword_set
 
-_DAY: Final = timedelta(days=1)
-_MONTHS_PER_UNIT: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
 _YEAR_PATTERN: Final = r"(?P<year>(?:19[7-9]|2\d\d)\d)"
 _NAMED_PERIOD_PATTERN: Final = (
     rf"(?:#?(?P<day>\d\d?) )?(?P<month>{MONTH_PATTERN})(?: #?(?P<after>\d\d?))?"
@@ -59,7 +58,7 @@ class ReportingPeriod:
         Use 1 for a month, 3 for a quarter and 12 for a year. A negative `periods_ago` gives a later period.
         """
         start = (to_month_index(day) // months - periods_ago) * months
-        return cls(from_month_index(start), from_month_index(start + months) - _DAY)
+        return cls(from_month_index(start), from_month_index(start + months) - DAY)
 
     def get_start(self, timezone: str) -> datetime:
         """Return the first instant of the period in a time zone, as UTC."""
@@ -67,7 +66,7 @@ class ReportingPeriod:
 
     def get_end(self, timezone: str) -> datetime:
         """Return the first instant after the period in a time zone, as UTC."""
-        return local_to_utc(datetime.combine(self.last_day + _DAY, time()), timezone)
+        return local_to_utc(datetime.combine(self.last_day + DAY, time()), timezone)
 
     def __str__(self) -> str:
         """Return the form used in payloads and URLs, such as 2027-q3 or 2027-07-01..2027-08-15."""
@@ -82,7 +81,7 @@ class ReportingPeriod:
         last = self.last_day
         if self == ReportingPeriod.containing(first, 12):
             return Text("{year}", year=str(first.year))
-        if first.day > 1 or (last + _DAY).day > 1:
+        if first.day > 1 or (last + DAY).day > 1:
             return Text(
                 "{first} to {last}",
                 first=ShortDay(self.get_start(timezone), timezone),
@@ -124,7 +123,7 @@ def parse_reporting_period(raw: str, today: date) -> ReportingPeriod:
             last = _parse_single_period(
                 bounds[1],
                 today,
-                from_month_index(to_month_index(first.first_day) + 12) - _DAY,
+                from_month_index(to_month_index(first.first_day) + 12) - DAY,
             )
     except ValueError:
         example = Text("“{input}” is not a valid period. Try “2027”, “last quarter” or “July to September”.", input=raw)
@@ -193,18 +192,18 @@ def _find_relative_period(phrase: str, today: date) -> ReportingPeriod | None:
     """Return the period that a phrase such as `last quarter` or `yesterday` means, or None."""
     if relative := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
         periods_ago = ("next", "this", "last").index(relative[1]) - 1
-        length = _MONTHS_PER_UNIT[relative[3]]
+        length = MONTHS_PER_PERIOD[relative[3]]
         first = ReportingPeriod.containing(today, length, periods_ago * max(int(relative[2] or 1), 1))
         last = ReportingPeriod.containing(today, length, periods_ago)
         return ReportingPeriod(min(first.first_day, last.first_day), max(first.last_day, last.last_day))
     if relative := re.fullmatch(r"last (\d{1,3}) (day|week)", phrase):
-        return ReportingPeriod(today - int(relative[1]) * (7 if relative[2] == "week" else 1) * _DAY, today)
-    monday = today - today.weekday() * _DAY
+        return ReportingPeriod(today - int(relative[1]) * (7 if relative[2] == "week" else 1) * DAY, today)
+    monday = today - today.weekday() * DAY
     if days := {
         "today": (today, today),
-        "yesterday": (today - _DAY, today - _DAY),
-        "this week": (monday, monday + 6 * _DAY),
-        "last week": (monday - 7 * _DAY, monday - _DAY),
+        "yesterday": (today - DAY, today - DAY),
+        "this week": (monday, monday + 6 * DAY),
+        "last week": (monday - 7 * DAY, monday - DAY),
     }.get(phrase):
         return ReportingPeriod(*days)
     return None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+from bot.dates.units import WEEK
 from bot.errors import CommandError, permission_denied_error
 from bot.i18n import ShortDay, Text
 from commands.common.context import Context
@@ -14,7 +15,6 @@ from storage.session import UnitOfWork
 
 APPLICATION_COOLDOWN = timedelta(days=30)
 """How long an unrelated group must wait before it applies to the same parent again."""
-WEEK = timedelta(days=7)
 MAX_SUBGROUPS = 24
 """Subgroups of one group. Together with the parent, they fit into a menu."""
 MAX_APPLICATIONS_PER_WEEK = 5

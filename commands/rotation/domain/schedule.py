@@ -8,8 +8,9 @@ from typing import NamedTuple
 
 from bot.dates.series import Breaks, DayRange, Series, merge_breaks
 from bot.dates.timezones import get_timezone, local_to_utc
+from bot.dates.units import DAY
 from bot.frozen import frozen
-from commands.rotation.domain.confirmation import DAY, is_working_day
+from commands.rotation.domain.confirmation import is_working_day
 from storage.rotation.turns import Turn, TurnStatus
 
 

@@ -8,7 +8,8 @@ from hypothesis import strategies as st
 
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import Series
-from commands.action_items.domain import WEEK, find_next_due_time, get_next_overdue_reminder_time
+from bot.dates.units import WEEK
+from commands.action_items.domain import find_next_due_time, get_next_overdue_reminder_time
 
 DUE = datetime(2026, 12, 10, 12, tzinfo=UTC)
 

@@ -9,9 +9,10 @@ from typing import Final
 from bot.blocks import Block
 from bot.dates.series import Breaks, DayRange, find_break, list_remaining_breaks, subtract_days
 from bot.dates.timezones import to_local_date
+from bot.dates.units import DAY
 from bot.domain.audit_chain import AuditValue
 from bot.domain.members import GroupProfile
-from bot.domain.notifications import DAY, MAX_HOLIDAY, make_default_schedule
+from bot.domain.notifications import MAX_HOLIDAY, make_default_schedule
 from bot.errors import require_change
 from bot.framework.events import GroupHolidayChanged
 from bot.rendering.reply_json import serialize_text

@@ -13,9 +13,10 @@ from itertools import groupby
 from typing import Final
 
 from bot.addresses import AccountRef, parse_email_address
+from bot.dates.units import DAY
 from bot.domain.invitations import MIN_ACCEPTANCES_FOR_TRUST
 from bot.domain.members import GroupProfile, InvitationStatus
-from bot.domain.notifications import DAY, NotificationFrequency
+from bot.domain.notifications import NotificationFrequency
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.events import MemberLeft
 from bot.i18n import Text

@@ -14,7 +14,6 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.objections import permissions
 from commands.governance.objections.commands import (
-    UNRESOLVED_STATUSES,
     ConsentChoice,
     DeleteComment,
     EditComment,
@@ -29,7 +28,7 @@ from commands.governance.objections.views import cards, discussion
 from commands.polls.commands.editing import EditPoll
 from commands.polls.selectors.versions import find_change_since_last_word
 from commands.polls.views.consensus import list_vote_buttons
-from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
+from storage.objections.objections import UNRESOLVED_STATUSES, Objection, ObjectionStatus, ResponseDisposition
 from storage.polls.states import PollStatus
 
 

@@ -11,12 +11,11 @@ from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
-from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.views import cards
 from commands.polls.services import guests
 from storage.db.normalize import filter_matches
 from storage.objections import comments, objections
-from storage.objections.objections import Objection
+from storage.objections.objections import UNRESOLVED_STATUSES, Objection
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork

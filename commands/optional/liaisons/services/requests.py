@@ -6,6 +6,7 @@ from datetime import datetime
 from functools import partial
 
 from bot.contracts.interactions import Reply
+from bot.dates.units import WEEK
 from bot.errors import CommandError, invalid_argument_error
 from bot.framework.calls import by_number
 from bot.i18n import Text
@@ -163,7 +164,7 @@ def decline_request(ctx: Context, side: LiaisonSide, reason: str) -> None:
         )
     elif request.is_offer:
         transitions.offer_to_related_groups(ctx, side)
-        due_at = max(request.due_at, ctx.now + domain.WEEK)
+        due_at = max(request.due_at, ctx.now + WEEK)
         decline(state=LiaisonStatus.OFFERED, assigned_group_id=None, claimant_number=None, due_at=due_at)
     else:
         decline(state=LiaisonStatus.DECLINED)
@@ -171,7 +172,7 @@ def decline_request(ctx: Context, side: LiaisonSide, reason: str) -> None:
 
 def dispute_response(ctx: Context, side: LiaisonSide, reason: str) -> None:
     """Reject a response as insufficient, allowing at least a week for the next one."""
-    due_at = max(side.request.due_at, ctx.now + domain.WEEK)
+    due_at = max(side.request.due_at, ctx.now + WEEK)
     transitions.apply_request_event(
         ctx, side, LiaisonEventKind.DISPUTED, text=reason, state=LiaisonStatus.DISPUTED, due_at=due_at
     )
