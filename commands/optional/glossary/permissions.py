@@ -34,8 +34,7 @@ def require_can_edit_entry(ctx: Context, entry: GlossaryEntry) -> None:
     """Check that the entry is the group's own, and that the caller wrote it or is at least a facilitator."""
     if entry.group_id != ctx.group.id:
         raise permission_denied_error(Text("Only the group that shared this resource can change it."))
-    membership = ctx.membership_or_none
-    if membership is None or (membership.participant_number != entry.author_number and not membership.can_facilitate):
+    if not ctx.is_author_or_facilitator(entry.author_number):
         raise permission_denied_error(
             Text("Only {name} or a facilitator can change this glossary term.", name=entry.author.name)
         )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bot.domain.members import Role
 from bot.domain.polls.methods import VotingMethod
 from bot.errors import CommandError, ErrorCode, FieldError
 from bot.i18n import Text
@@ -12,8 +13,7 @@ from storage.polls.polls import Poll
 
 def can_propose(ctx: Context) -> bool:
     """Return whether the caller has the charter's `proposer_role`."""
-    is_facilitator = ctx.membership_or_none is not None and ctx.membership.can_facilitate
-    return is_facilitator or ctx.registry.is_granted_by_group_rules(ctx, OpenConsensusOrPublicCall.path)
+    return ctx.has_role(Role.FACILITATOR) or ctx.registry.is_granted_by_group_rules(ctx, OpenConsensusOrPublicCall.path)
 
 
 def require_can_post(ctx: Context, poll: Poll) -> None:

@@ -16,7 +16,7 @@ from commands.common.context import Context
 from commands.polls import schemas
 from commands.polls.commands.answers import DeleteAnswer
 from commands.polls.domain.details import PollDetails
-from commands.polls.permissions import can_delete_answer, can_vote
+from commands.polls.permissions import can_vote
 from commands.polls.selectors.forecasts import list_chat_channels
 from commands.polls.selectors.own_vote import find_own_voter
 from commands.polls.selectors.read_models import make_vote
@@ -66,7 +66,7 @@ def _list_buttons(ctx: Context, poll: Poll, vote: NamedVote) -> Iterator[Button]
     task = truncate_text(" ".join(vote.reason.split()), _MAX_TASK_LENGTH)
     add = partial(AddActionItem, text=task, who=author, poll=poll)
     yield button_for(Text("Add action item"), add, poll.group_id, open_form=True)
-    if can_delete_answer(ctx, vote.participant_number):
+    if ctx.is_author_or_facilitator(vote.participant_number):
         yield button_for(
             Text("Delete"),
             partial(DeleteAnswer, poll=poll, author=vote.participant_number),

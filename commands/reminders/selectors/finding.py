@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from bot.contracts.interactions import Suggestion
 from bot.errors import not_found_error
@@ -14,7 +14,6 @@ from commands.reminders import permissions
 from storage import reminders
 from storage.db.base import EPOCH
 from storage.db.normalize import filter_matches
-from storage.groups import groups
 from storage.reminders import Reminder
 
 MAX_SUGGESTION_CANDIDATES = 100
@@ -63,9 +62,3 @@ def suggest_reminders(ctx: Context, text: str, is_suitable: SuggestionFilter) ->
         Suggestion(reminder.short_id, Text("{id} {text}", id=reminder.short_id, text=reminder.text))
         for reminder in matches
     ]
-
-
-def iter_group_contexts(ctx: Context) -> Iterator[Context]:
-    """Yield a copy of the context for each group that the caller belongs to."""
-    for caller in groups.iter_caller_info_per_group(ctx.tx, ctx.account, ctx.person.id):
-        yield ctx.for_group(caller)

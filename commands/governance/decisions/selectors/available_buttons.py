@@ -40,7 +40,7 @@ def list_decision_buttons(
     """List the caller's buttons for a poll's decision, and separately those for managing it."""
     can_determine = (
         poll.state == PollStatus.CLOSED
-        and _has_role(ctx, Role.FACILITATOR)
+        and ctx.has_role(Role.FACILITATOR)
         and passes_guard(permissions.require_can_determine_outcome, ctx, poll)
     )
     determine = (
@@ -61,10 +61,6 @@ def list_minority_view_buttons(
         return ()
     call = partial(DeleteMinorityView, decision=decision)
     return (button_for(Text("Delete my minority view"), call, decision.group_id),)
-
-
-def _has_role(ctx: Context, role: Role) -> bool:
-    return ctx.membership_or_none is not None and ctx.membership_or_none.effective_role.rank >= role.rank
 
 
 def list_member_buttons(ctx: Context, decision: Decision) -> Iterable[Button]:
@@ -94,7 +90,7 @@ def list_member_buttons(ctx: Context, decision: Decision) -> Iterable[Button]:
 
 
 def _list_facilitator_buttons(ctx: Context, decision: Decision) -> Iterable[Button]:
-    if not _has_role(ctx, Role.FACILITATOR) or not decision.is_in_force or "decisions" not in get_listed_modules(ctx):
+    if not ctx.has_role(Role.FACILITATOR) or not decision.is_in_force or "decisions" not in get_listed_modules(ctx):
         return
     if decisions.has_later_decision(ctx.tx, decision) and passes_guard(
         permissions.require_can_supersede, ctx, decision
@@ -104,6 +100,6 @@ def _list_facilitator_buttons(ctx: Context, decision: Decision) -> Iterable[Butt
 
 def list_add_action_buttons(ctx: Context, decision: Decision) -> tuple[Button, ...]:
     """List the button with which a member adds an action item, if the decision is adopted and in force."""
-    if not (_has_role(ctx, Role.MEMBER) and decision.is_in_force and decision.is_adopted):
+    if not (ctx.has_role(Role.MEMBER) and decision.is_in_force and decision.is_adopted):
         return ()
     return (button_for(Text("Add action item"), partial(AddActionItem, poll=decision.poll), decision.group_id),)

@@ -44,8 +44,8 @@ def list_objection_buttons(ctx: Context, objection: Objection) -> list[Button]:
         if passes_guard(guard, ctx, objection):
             buttons.append(button_for(label, partial(command, objection=objection), objection.group_id))
 
-    is_member = _has_role(ctx, Role.MEMBER)
-    is_facilitator = _has_role(ctx, Role.FACILITATOR)
+    is_member = ctx.has_role(Role.MEMBER)
+    is_facilitator = ctx.has_role(Role.FACILITATOR)
     if is_member and _can_make_promised_change(ctx, objection):
         buttons.append(cards.make_edit_poll_button(objection))
     has_final_response = objection.is_public_comment and objection.response_seq is not None
@@ -86,10 +86,6 @@ def _can_make_promised_change(ctx: Context, objection: Objection) -> bool:
         return False
     can_edit = ctx.registry.commands[EditPoll.path].is_applicable_to_entity(ctx, "poll", objection.poll)
     return can_edit and not find_change_since_last_word(ctx.tx, objection)
-
-
-def _has_role(ctx: Context, lowest: Role) -> bool:
-    return ctx.membership_or_none is not None and ctx.membership.effective_role.rank >= lowest.rank
 
 
 def _list_discussion_buttons(ctx: Context, comment: Objection) -> Iterable[Button]:

@@ -8,7 +8,6 @@ from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.commands.answers import DeleteAnswer
 from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
-from commands.polls.permissions import can_delete_answer
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import BallotAudit
@@ -36,7 +35,7 @@ def delete_written_answer(ctx: Context, command: DeleteAnswer) -> None:
     voter = voters.find_for_participant(tx, poll.id, number)
     if voter is None or not voter.reason:
         raise not_found_error(Text("There is no such answer. It may already have been deleted."))
-    if not can_delete_answer(ctx, voter.participant_number):
+    if not ctx.is_author_or_facilitator(voter.participant_number):
         raise permission_denied_error(Text("Only its author or a facilitator can delete an answer."))
     if poll.state == PollStatus.OPEN:
         ballots.delete_ballot(tx, poll.id, voter.membership_id)
