@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import re
+from dataclasses import field
 from datetime import datetime
 from typing import Final
 
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
 from adapters.discord.page_ids import PageIds
-from adapters.discord.terminology import PLAIN_MARKUP, apply_discord_terminology
+from adapters.discord.terminology import PLAIN_MARKUP, PlainDiscordMarkup
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale
+from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDateArg, ShortDay, TimeStyle
 from bot.rendering.formatter import (
     EmojiMarkup,
@@ -35,17 +37,13 @@ _TIME_FORMATS: Final = {
 }
 
 
-class DiscordMarkup(EmojiMarkup):
+@frozen
+class DiscordMarkup(PlainDiscordMarkup, EmojiMarkup):
     """The Markdown formatter for one message."""
 
-    def __init__(self, command_mentions: CommandMentions = NO_COMMAND_MENTIONS) -> None:
-        self.mentioned_user_ids: list[str] = []
-        """The users mentioned so far. The message may notify only these."""
-        self._command_mentions = command_mentions
-
-    def render_trusted_text(self, text: str, locale: UserLocale) -> str:
-        """Apply Discord's terminology to translated text."""
-        return apply_discord_terminology(text, locale.language)
+    command_mentions: CommandMentions = NO_COMMAND_MENTIONS
+    mentioned_user_ids: list[str] = field(default_factory=list)
+    """The users mentioned so far. The message may notify only these."""
 
     def render_user_text(self, text: str) -> str:
         """Escape user input."""
@@ -53,8 +51,8 @@ class DiscordMarkup(EmojiMarkup):
 
     def render_code(self, text: str, locale: UserLocale) -> str:
         """Format a code span. A command starts with a clickable mention if its id is known."""
-        command, rest = self._command_mentions.split_command_name_and_options(text, locale.language)
-        if command_mention := self._command_mentions.format_mention(command):
+        command, rest = self.command_mentions.split_command_name_and_options(text, locale.language)
+        if command_mention := self.command_mentions.format_mention(command):
             return f"{command_mention} {_format_code_span(rest)}".rstrip()
         return _format_code_span(f"/{command} {rest}".rstrip() if command else rest)
 
@@ -105,10 +103,6 @@ class DiscordMarkup(EmojiMarkup):
         """Format a full timestamp, which Discord shows in each viewer's time zone."""
         return f"<t:{int(instant.timestamp())}:F>"
 
-    def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
-        """Format a day as plain text."""
-        return PLAIN_MARKUP.render_long_date(instant, locale)
-
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a short date.
 
@@ -121,6 +115,7 @@ class DiscordMarkup(EmojiMarkup):
         return _TIME_FORMATS[date.style].format(int(date.instant.timestamp()))
 
 
+@frozen
 class NotificationMarkup(DiscordMarkup):
     """The formatter for push notifications, which render mentions but no other markup."""
 
@@ -130,7 +125,7 @@ class NotificationMarkup(DiscordMarkup):
 
     def render_code(self, text: str, locale: UserLocale) -> str:
         """Format a code span as plain text, with commands in Discord's syntax."""
-        command, rest = self._command_mentions.split_command_name_and_options(text, locale.language)
+        command, rest = self.command_mentions.split_command_name_and_options(text, locale.language)
         return f"/{command} {rest}".rstrip() if command else rest
 
     def render_bold(self, rendered: str) -> str:

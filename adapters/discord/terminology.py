@@ -8,19 +8,14 @@ from bot.contracts.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup
 
 
-def apply_discord_terminology(text: str, language: str) -> str:
-    """Replace our terms with Discord's own. In French, Discord calls a channel "salon"."""
-    if "cana" not in text or not language.startswith("fr"):
-        return text
-    return text.replace("canaux", "salons").replace("canal", "salon")
-
-
 class PlainDiscordMarkup(PlainMarkup):
     """Plain text with Discord's terminology, for labels and other fields that show no Markdown."""
 
     def render_trusted_text(self, text: str, locale: UserLocale) -> str:
-        """Apply Discord's terminology to translated text."""
-        return apply_discord_terminology(text, locale.language)
+        """Replace our terms with Discord's own. In French, Discord calls a channel "salon"."""
+        if "cana" not in text or not locale.language.startswith("fr"):
+            return text
+        return text.replace("canaux", "salons").replace("canal", "salon")
 
 
 PLAIN_MARKUP: Final = PlainDiscordMarkup()

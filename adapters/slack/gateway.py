@@ -181,14 +181,13 @@ class SlackGateway:
         )
         await self._update_page(message.channel, ids, ids.first_message_ts, pages[0])
         with mark_errors_as_partial_delivery():
+            if content.may_be_duplicate and len(pages) > 1 + len(ids.overflow_message_timestamps):
+                # An earlier attempt may have posted some of the new pages.
+                return MessageRef(message.channel, str(await self._collapse_pages(message.channel, ids, content)))
             try:
-                if content.may_be_duplicate and len(pages) > 1 + len(ids.overflow_message_timestamps):
-                    raise MessageSearchUnsupportedError  # An earlier attempt may have posted some of the new pages.
                 for page, ts in enumerate(ids.overflow_message_timestamps, 1):
                     rendered = pages[page] if page < len(pages) else _render_blank_page(content)
                     await self._update_page(message.channel, ids, ts, rendered)
-            except MessageSearchUnsupportedError:
-                ids = await self._collapse_pages(message.channel, ids, content)
             except GatewayError as error:
                 if not error.permanent:
                     raise

@@ -22,12 +22,14 @@ from adapters.common.previews import (
 )
 from adapters.slack import limits
 from adapters.slack.interaction import Payload, get_nested_object, normalize_user_input
-from adapters.slack.markup import PLATFORM, PlainTextMarkup
+from adapters.slack.markup import PLATFORM
 from adapters.slack.pagination import render_post_pages
 from adapters.slack.rendering import (
+    PLAIN_MARKUP,
     Json,
     format_copyable_text,
     format_mrkdwn,
+    format_option_label,
     make_mrkdwn_object,
     make_section_block,
     render_blocks,
@@ -61,7 +63,6 @@ PREVIEW_ACTION_ID = "preview"
 INACTIVE_ACTION_ID_PREFIX = "inactive"
 """Marks the controls of a previewed card, because Slack cannot disable them."""
 
-_PLAIN = PlainTextMarkup()
 _REQUIRED = Text("This field is required.")
 _WORKING = Text("Your request is being processed. You can close this window, and you will receive a private reply.")
 
@@ -270,7 +271,9 @@ def _render_input(field: FormField, locale: UserLocale, *, is_redrawn: bool) -> 
 
 
 def _render_element(field: FormField, locale: UserLocale) -> Json:
-    labels = disambiguate_labels([choice.label for choice in field.choices], partial(_format_label, locale=locale))
+    labels = disambiguate_labels(
+        [choice.label for choice in field.choices], partial(format_option_label, locale=locale)
+    )
     options = [_render_option(choice, label, locale) for choice, label in zip(field.choices, labels, strict=True)]
     selected = [option for option in options if option["value"] == field.value]
     all_selected = selected or [option for option in options if option["value"] in split_list(field.value)]
@@ -320,10 +323,6 @@ def _render_element(field: FormField, locale: UserLocale) -> Json:
 def _initial_value(suffix: str, value: object = None) -> Json:
     """Return an element's `initial_*` property, or nothing for an empty value, which Slack rejects."""
     return {f"initial_{suffix}": value} if value else {}
-
-
-def _format_label(text: LazyText, locale: UserLocale) -> str:
-    return str(render_plain_text_object(text, locale, limits.MAX_BUTTON_OR_OPTION_LABEL_LENGTH)["text"])
 
 
 def _render_option(choice: Suggestion, label: str, locale: UserLocale) -> Json:
@@ -399,7 +398,7 @@ def format_input_errors(field_errors: Sequence[FieldError], names: Sequence[str]
         text: LazyText = error.text
         if error.field and input_name is None:
             text = Text("{name} {error}", name=Code(f"{error.field}:"), error=error.text)
-        by_name.setdefault(input_name or names[-1], []).append(format_text(text, locale, _PLAIN))
+        by_name.setdefault(input_name or names[-1], []).append(format_text(text, locale, PLAIN_MARKUP))
     return {name: truncate_text(" ".join(texts), limits.MAX_INPUT_LABEL_LENGTH) for name, texts in by_name.items()}
 
 

@@ -42,7 +42,13 @@ from bot.contracts.interactions import (
 from bot.errors import FieldError
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Plural, Text, TextArg, TextList, join_and
-from bot.rendering.formatter import Markup, PlainMarkup, format_text, sanitize_text, translate_parameter_names
+from bot.rendering.formatter import (
+    PLAIN_MARKUP,
+    Markup,
+    format_text,
+    sanitize_text,
+    translate_parameter_names,
+)
 from bot.rendering.text_width import (
     COLUMN_GAP,
     CONTENT_WIDTH,
@@ -56,7 +62,6 @@ from bot.rendering.text_width import (
 )
 
 _WHITESPACE = re.compile(r"[ \t\n]+")
-_PLAIN = PlainMarkup()
 
 
 class _SingleLineMarkup:
@@ -98,7 +103,7 @@ def _make_formatter(locale: UserLocale, markup: Markup) -> _Formatter:
 
 
 def render_plain_text(
-    blocks: Iterable[Block], locale: UserLocale, *, buttons: bool = True, markup: Markup = _PLAIN
+    blocks: Iterable[Block], locale: UserLocale, *, buttons: bool = True, markup: Markup = PLAIN_MARKUP
 ) -> str:
     """Render blocks as plain text.
 
@@ -157,7 +162,7 @@ def list_numbered_buttons(blocks: Iterable[Block]) -> tuple[Button, ...]:
     return tuple(buttons)
 
 
-def render_plain_reply(reply: Reply, locale: UserLocale, *, buttons: bool = True, markup: Markup = _PLAIN) -> str:
+def render_plain_reply(reply: Reply, locale: UserLocale, *, buttons: bool = True, markup: Markup = PLAIN_MARKUP) -> str:
     """Render a reply as plain text, followed by any field errors that its blocks do not include."""
     formatter = _make_formatter(locale, markup)
     sentences = [block.text for block in reply.blocks if isinstance(block, Heading | Paragraph)]
@@ -170,7 +175,7 @@ def render_plain_reply(reply: Reply, locale: UserLocale, *, buttons: bool = True
     return "\n\n".join(part for part in (body, _render_errors(unmentioned, formatter)) if part)
 
 
-def render_plain_form(form: Form, locale: UserLocale, *, markup: Markup = _PLAIN) -> str:
+def render_plain_form(form: Form, locale: UserLocale, *, markup: Markup = PLAIN_MARKUP) -> str:
     """Render a form for a text-only client: the fields to fill in, and the equivalent command line."""
     formatter = _make_formatter(locale, markup)
     invalid_params = {
@@ -201,12 +206,10 @@ def render_plain_form(form: Form, locale: UserLocale, *, markup: Markup = _PLAIN
 
 def _render_block(block: NonInteractiveBlock, formatter: _Formatter) -> str:
     match block:
-        case Heading():
+        case Heading() | Footnote():
             return formatter.format_line(block.text)
-        case Paragraph():
+        case Paragraph() | Quote(is_copyable=True):
             return formatter.format(block.text)
-        case Footnote():
-            return formatter.format_line(block.text)
         case StatusLine():
             return formatter.format(block.full_text_with_symbol)
         case FieldList():
@@ -217,8 +220,6 @@ def _render_block(block: NonInteractiveBlock, formatter: _Formatter) -> str:
             return "\n".join(map(formatter.format_line, block.lines))
         case Table():
             return _render_table(block, formatter)
-        case Quote(is_copyable=True):
-            return formatter.format(block.text)
         case Quote():
             return "\n".join(
                 f"{COLUMN_GAP}{line}".rstrip() for line in formatter.format(format_quote(block)).split("\n")

@@ -20,6 +20,7 @@ from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDateArg, ShortDateTime, ShortDay
 from bot.i18n.catalog import format_medium_date
 from bot.rendering.formatter import (
+    PLAIN_MARKUP,
     PlainMarkup,
     format_badge_label,
     format_date_with_city,
@@ -30,7 +31,6 @@ from bot.rendering.formatter import (
     render_text_with_urls,
 )
 
-_PLAIN = PlainMarkup()
 _MAX_BADGE_WORDS = 2
 _SHORT_ID = re.compile(r"[A-Z]-[1-9][0-9]*")
 _URL = re.compile(r"https?://[^\s<>\"']*[^\s<>\"'.,:;!?)\]}]", re.IGNORECASE)
@@ -134,19 +134,21 @@ class HtmlMarkup:
 
     def render_mention(self, account: AccountRef) -> str:
         """Render a mention as escaped plain text."""
-        return escape(_PLAIN.render_mention(account))
+        return escape(PLAIN_MARKUP.render_mention(account))
 
     def render_channel(self, channel: ChannelRef, locale: UserLocale) -> str:
         """Render a channel reference as escaped plain text."""
-        return escape(_PLAIN.render_channel(channel, locale))
+        return escape(PLAIN_MARKUP.render_channel(channel, locale))
 
     def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Render a date and time as a `<time>` element."""
-        return _render_time(instant, _PLAIN.render_datetime(instant, locale))
+        return _render_time(instant, PLAIN_MARKUP.render_datetime(instant, locale))
 
     def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
         """Render a day as a `<time>` element."""
-        return _render_time(instant, _PLAIN.render_long_date(instant, locale), localize_datetime(instant, locale)[0])
+        return _render_time(
+            instant, PLAIN_MARKUP.render_long_date(instant, locale), localize_datetime(instant, locale)[0]
+        )
 
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a short date as a `<time>` element, such as "Tue 15 Dec, 18:00 in Accra"."""

@@ -112,7 +112,7 @@ class _GeneratedBody(RequestBody):
 def _make_field(param: Param, id_prefixes: Mapping[str, str]) -> tuple[Any, Any]:
     description = param.type.description.source
     description = f"{capitalize_first(description)}."
-    if _is_schedule(param):
+    if param.takes_schedule:
         description = "An RFC 3339 time, or a recurrence."
     elif param.syntax is ValueSyntax.RECURRENCE:
         description = "How often it repeats, as an RFC 5545 rule."
@@ -129,13 +129,8 @@ def _make_field(param: Param, id_prefixes: Mapping[str, str]) -> tuple[Any, Any]
     return _get_annotation(param, id_prefixes) | None, Field(None, alias=param.name, description=description)
 
 
-def _is_schedule(param: Param) -> bool:
-    kind = param.type
-    return param.syntax is ValueSyntax.SCHEDULE or (isinstance(kind, DateTimeParam) and kind.duration is not None)
-
-
 def _get_annotation(param: Param, id_prefixes: Mapping[str, str]) -> Any:
-    if _is_schedule(param):
+    if param.takes_schedule:
         expected = 'an RFC 3339 time such as 2027-01-15T17:00:00Z, or {"recurrence": "FREQ=…"} (RFC 5545)'
         return _make_union(RequestTime | RecurringSchedule, expected)
     if param.syntax is ValueSyntax.RECURRENCE:

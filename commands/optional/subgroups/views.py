@@ -10,12 +10,9 @@ from bot.blocks import Button, ButtonRow, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for
 from bot.i18n import LazyText, ShortDay, Text, verbatim_text
+from bot.rendering.phrases import join_sentences
 from commands.optional.subgroups.commands import ApplyToParentGroup, ApproveSubgroup, EndSubgroupLink, ExtendMandate
 from storage.optional.subgroups import ParentLink, ParentLinkStatus
-
-
-def _join_sentences(first: LazyText, second: LazyText | None) -> LazyText:
-    return Text("{notice} {sentence}", notice=first, sentence=second) if second else first
 
 
 def _format_mandate(link: ParentLink, now: datetime) -> LazyText | None:
@@ -36,18 +33,18 @@ def format_link_status(link: ParentLink, now: datetime, *, with_reason: bool = T
     parent = verbatim_text(link.parent.name)
     match ParentLinkStatus(link.state):
         case ParentLinkStatus.PROPOSED:
-            return _join_sentences(
+            return join_sentences(
                 Text("{subgroup} has applied to become a subgroup of {parent}.", subgroup=subgroup, parent=parent),
                 _format_mandate(link, now),
             )
         case ParentLinkStatus.ENDED:
             return Text("{subgroup} is not a subgroup of {parent}.", subgroup=subgroup, parent=parent)
         case ParentLinkStatus.AGREED:
-            text = _join_sentences(
+            text = join_sentences(
                 Text("{subgroup} is a subgroup of {parent}.", subgroup=subgroup, parent=parent),
                 _format_mandate(link, now),
             )
-            return _join_sentences(
+            return join_sentences(
                 text, Text("Reason: {reason}", reason=link.reason) if with_reason and link.reason else None
             )
 

@@ -13,9 +13,10 @@ from bot.dates.timezones import start_of_day
 from bot.domain.members import GroupStatus
 from bot.errors import CommandError, ErrorCode
 from bot.framework.calls import button_for
+from bot.framework.drafts import find_undo_button
 from bot.framework.error_replies import no_group_error
 from bot.framework.router import CommandRouter
-from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
+from bot.framework.signature import GROUP_PARAM
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.community.members import domain, selectors
@@ -129,8 +130,7 @@ def _run_in_all_groups(ctx: Context, handler: Callable[[Context], Reply]) -> Rep
 
 def _find_groupless_undo(blocks: Sequence[Block]) -> Button | None:
     """Return the Undo button among the blocks, without its group parameter."""
-    buttons = (button for block in blocks if isinstance(block, ButtonRow) for button in block.buttons)
-    undo = next((candidate for candidate in buttons if (UNDO_FLAG, "yes") in candidate.values), None)
+    undo = find_undo_button(blocks)
     return undo and replace(undo, values=tuple(value for value in undo.values if value[0] != GROUP_PARAM))
 
 
