@@ -15,7 +15,6 @@ from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
 from storage.groups import groups
 from storage.members import memberships, people
-from storage.rotation import rotations
 from storage.services import prospects
 
 
@@ -60,8 +59,7 @@ def record_refused_message(ctx: Context, address: str) -> None:
         return
     notifications.record_refusal(tx, account, ctx.now)
     notifications.save_settings(tx, replace(settings, notified_at=None))
-    rotations.schedule_replanning_for_person(tx, person_id, ctx.now)
-    prospects.refresh_cards_for_person(tx, person_id)
+    prospects.apply_reach_change(tx, person_id, ctx.now)
     for group in groups.list_joined_groups(tx, person_id):
         delivery_log.schedule_coordinator_notification_planning(tx, group.group_id, ctx.now)
     settings = notifications.find_settings(tx, person_id)

@@ -17,7 +17,6 @@ from storage.account import delivery_log, email_changes, linking, notifications,
 from storage.engine import outbox
 from storage.integrations import tokens
 from storage.members import people
-from storage.rotation import rotations
 from storage.services import merging, prospects
 from storage.session import UnitOfWork
 
@@ -123,6 +122,5 @@ def _resume_emails(tx: UnitOfWork, person_id: PersonId, now: datetime) -> None:
             schedule = replace(schedule, frequency=NotificationFrequency.DAILY)
         notifications.save_settings(tx, replace(settings, schedule=schedule))
         notifications.clear_refusals(tx, person_id)
-        rotations.schedule_replanning_for_person(tx, person_id, now)
-        prospects.refresh_cards_for_person(tx, person_id)
+        prospects.apply_reach_change(tx, person_id, now)
         delivery_log.schedule_notification_planning(tx, person_id, now)
