@@ -18,6 +18,7 @@ from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
 from enum import StrEnum
 from hashlib import sha256
+from typing import Any
 
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
@@ -70,6 +71,11 @@ def make_salted_entry_body(content: Mapping[str, AuditValue]) -> str:
         Canonical JSON.
     """
     return to_canonical_json({**content, "salt": generate_key()})
+
+
+def parse_facts(body: str) -> dict[str, Any]:
+    """Return the facts in an entry's body, by name. An entry may have none."""
+    return dict(json.loads(body).get("facts", {}))
 
 
 def hash_entry(body: str) -> str:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
 from bot.blocks import ButtonStyle
 from bot.dates.units import DAY, WEEK
+from bot.domain.audit_chain import parse_facts
 from bot.domain.schemas import PAGE_SIZE, CursorPage, PersonRef, make_breaks
 from bot.framework.calls import button_for, by_number
 from bot.framework.permissions import can_use_command, list_allowed_actions, list_unavailable_actions
@@ -116,7 +116,7 @@ def _list_due_date_changes(ctx: Context, item: ActionItem) -> list[schemas.DueDa
     changes = []
     for entry in entries:
         assert entry.actor_number is not None
-        facts = json.loads(entry.body)["facts"]
+        facts = parse_facts(entry.body)
         old, new = (datetime.fromisoformat(facts[name]) if name in facts else None for name in ("from", "to"))
         days = round((new - old) / DAY) if old and new else 0
         changes.append(

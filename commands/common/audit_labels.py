@@ -6,10 +6,10 @@ Kinds are part of the hash chain, so the difference is made when an entry is rea
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 from typing import Final
 
+from bot.domain.audit_chain import parse_facts
 from bot.domain.polls.methods import VotingMethod
 from bot.i18n import Code, Text
 from bot.parse.tokenizer import parse_short_id_number
@@ -79,7 +79,7 @@ _LABELS_BY_METHOD: Final[Mapping[VotingMethod, Mapping[str, Text]]] = {
 def get_entry_label(ctx: Context, entry: audit.AuditEntry) -> Text:
     """Return what an entry says has happened, in the terms of what its subject was at the time."""
     general = ctx.registry.audit.descriptions.get(entry.kind, Text("{kind}", kind=Code(entry.kind)))
-    if entry.kind == MemberAudit.JOINED and json.loads(entry.body).get("facts", {}).get("state") == "pending":
+    if entry.kind == MemberAudit.JOINED and parse_facts(entry.body).get("state") == "pending":
         return Text("Request to join submitted")
     if entry.subject.startswith("O-"):
         return _get_objection_labels(ctx.tx, entry).get(entry.kind, general)

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator
 from datetime import timedelta
 
+from bot.domain.audit_chain import parse_facts
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import LazyText, Plural, StakeholderName, Text
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
@@ -70,7 +70,7 @@ def list_moves(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:
     group_id = context.group.id
     kinds = (MemberAudit.MOVED, MemberAudit.MOVE_ANNOUNCED, MemberAudit.MOVE_DECLINED)
     for entry in audit.list_entries_since(context.tx, group_id, kinds, max(context.since, context.visible_since)):
-        facts = json.loads(entry.body)["facts"]
+        facts = parse_facts(entry.body)
         name: LazyText = Text("A member")
         if not context.is_for_outsider:
             name = format_name_or_placeholder(audit.get_participant_name(context.tx, group_id, facts["participant"]))

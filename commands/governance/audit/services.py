@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import json
 from datetime import datetime
 
 from bot.domain import audit_chain
+from bot.domain.audit_chain import parse_facts
 from bot.domain.members import GroupStatus
 from bot.framework.events import DatabaseRestored
 from commands.common.context import Context
@@ -32,7 +32,7 @@ def record_backup_restore(ctx: Context, since: datetime) -> None:
     group = ctx.group
     facts = {"since": audit_chain.format_timestamp(since)}
     entry = audit.find_latest_of_kind(tx, group.id, "", LogAudit.BACKUP_RESTORED)
-    if entry is not None and json.loads(entry.body)["facts"] == facts:
+    if entry is not None and parse_facts(entry.body) == facts:
         return
     audit.append_entry(tx, group.id, LogAudit.BACKUP_RESTORED, ctx.now, actor=None, facts=facts)
     for kind in SHORT_ID_ENTITY_KINDS:
