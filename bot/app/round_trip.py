@@ -34,7 +34,7 @@ _POLL_INTERVAL_SECONDS: Final = 0.5
 class _CheckOnlyEngine(Engine[UnitOfWork]):
     """An engine that answers only the test button, because it does not have the groups' data."""
 
-    async def parse_request(self, request: Request) -> NoReturn:
+    async def _parse_request(self, request: Request) -> NoReturn:
         """Refuse every command."""
         text = Text("Convenor is being tested. Nothing was changed. Please try again in a few minutes.")
         raise CommandError(text, ErrorCode.BUSY)
