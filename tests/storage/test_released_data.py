@@ -36,7 +36,7 @@ from storage.services.group_export import import_group
 from storage.services.migrate import make_alembic_config, migrate_database
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor
-from tests.support.scenarios.web_sessions import NEEDS_SESSION, sign_in
+from tests.support.scenarios.web_sessions import NEEDS_SESSION
 from tests.support.web.site import WebPage, open_site
 
 SAVED_DATA = Path(__file__).parents[1] / "data/0.4.0"
@@ -141,9 +141,9 @@ async def test_notifications_of_0_4_0_answer_their_items_and_sign_nobody_in(empt
     migrate_database(database, now)
 
     async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
-        await sign_in(site, sent["email_link"])
-        await site.world.get_actor("ana").send("/action assign A-1 Kaja")
         browser = site.make_client()
+        await browser.click("Accept invitation", await browser.get(sent["email_link"]))
+        await site.world.get_actor("ana").send("/action assign A-1 Kaja")
 
         async def open_link(email: str, label: str) -> WebPage:
             await site.world.advance_to(datetime.fromisoformat(emails[email]["sent_at"]))
