@@ -51,11 +51,6 @@ def make_toast(reply: Reply, audit_description: Text | None, row_id: str) -> Toa
     return Toast(next(filter(None, candidates), Text("Saved")), find_undo_button(reply.blocks), tuple(warnings), row_id)
 
 
-def format_headline(text: LazyText, locale: UserLocale) -> str:
-    """Shorten a confirmation as a toast would: "Objection posted"."""
-    return make_toast(Reply.from_text(text), None, "").format_text(locale)
-
-
 def _is_promise(text: TextArg) -> bool:
     opening = _find_opening(text)
     return isinstance(opening, Text) and opening.source.endswith(" by {time}.")

@@ -175,6 +175,18 @@ async def test_request_is_answered_without_a_session(site: Site, case: Case) -> 
     assert [list_links(email) for email in receipts] == [[("Open Convenor", f"{site.url}/inbox")]] * case.has_receipt
 
 
+async def test_receipt_names_the_act_and_not_its_side_effect(site: Site) -> None:
+    ana, _ = await add_coordinator_without_chat(site)
+    await ana.send('/poll open "Publish?" method:consent closes:"in 9 days"')
+    link = await wait_for_link(site, "Agree")
+    await site.world.get_actor("ben").send('/objection raise P-1 "Too soon" confirmed:yes')
+    phone = site.make_client()
+    page = await phone.get(link)
+    for label in ("Confirm: Agree", "I also object", "I also object"):
+        page = await phone.click(label, page)
+    assert site.mail_server.take_emails()[-1]["Subject"].startswith("You also object")
+
+
 async def test_invitee_answers_each_item_of_an_email_with_its_own_link(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await send_invitations(site, ana, f"Kaja <{KAJA}>, civil society")
