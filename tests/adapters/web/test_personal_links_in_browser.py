@@ -64,6 +64,20 @@ async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site
     assert "Yes: 2. No: 0" in await read_poll_result(site)
 
 
+async def test_link_stays_in_the_address_bar_until_it_has_answered(site: Site, browser: Browser) -> None:
+    """A phone may reload the page while its owner looks something up for a form."""
+    await create_web_group(site)
+    await add_web_member(site)
+    link = await open_emailed_poll(site, options="method:consent")
+    async with browser.open_page(width=390) as page:
+        await page.goto(link)
+        await page.get_by_role("button", name="Object", exact=True).click()
+        await page.get_by_label("Reason for your objection").fill("Too soon")
+        assert page.url == link
+        await page.get_by_role("button", name="Post objection").click()
+        await page.wait_for_url("**/P-1")
+
+
 async def _click_button(page: Page, label: str) -> None:
     async with page.expect_navigation():
         await page.get_by_role("button", name=label).first.click()
