@@ -36,8 +36,7 @@ def _make_profile_form(ctx: Context, form: Form) -> Form:
     stakeholder_fields = tuple(replace(field, value=field.value or member.stakeholder) for field in form.fields)
     name = FormField("name", Text("Your name"), required=True, value=member.name, max_length=80)
     affiliation = FormField("affiliation", Text("Organisation"), value=member.affiliation, max_length=100)
-    title = Text("Your profile")
-    return replace(form, title=title, subtitle=title, fields=(name, *stakeholder_fields, affiliation))
+    return replace(form, title=Text("Your profile"), subtitle=None, fields=(name, *stakeholder_fields, affiliation))
 
 
 def customize_add_form(ctx: Context, known: Mapping[str, Any], form: Form) -> Form:
