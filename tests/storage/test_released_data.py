@@ -1,4 +1,4 @@
-"""Every later version opens the data of 0.4.0, and understands the buttons and links that it sent.
+"""Every later version opens the data of each release, and understands the buttons and links that it sent.
 
 Version 0.4.0 wrote the files in `tests/data/0.4.0`, so never change them. `database.json` gives each table's columns,
 and then its rows. On Tuesday 1 December 2026, the group Harmattan has:
@@ -11,6 +11,9 @@ and then its rows. On Tuesday 1 December 2026, the group Harmattan has:
 
 `notifications.json` has Kaja's cookie, and the links of three later emails. She had accepted, and been given A-1.
 `backup.db.xz` is a backup of that moment. `export.db.xz` was made a week later, once the secret ballot had closed.
+
+Version 0.5.0 wrote `tests/data/0.5.0`, which has what it stores differently: the result of P-1 with a broken tie and
+an entered vote, a turn of R-1 that moved for a stand-in, and the links of Kaja's invitation and of her email about P-2.
 """
 
 from __future__ import annotations
@@ -161,6 +164,31 @@ async def test_notifications_of_0_4_0_answer_their_items_and_sign_nobody_in(empt
         assert (await browser.get("/inbox", Cookie=f"convenor={emails['session_cookie']}")).status == 403
 
 
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_work_that_began_in_0_5_0_continues(empty_database_url: str) -> None:
+    folder = SAVED_DATA.with_name("0.5.0")
+    sent = json.loads((folder / "sent.json").read_bytes())
+    now = datetime.fromisoformat(sent["saved_at"])
+    database = Database(empty_database_url)
+    load_saved_database(database, folder)
+
+    migrate_database(database, now)
+
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
+        ana = site.world.get_actor("ana")
+        result = (await ana.send("/poll show P-1")).text
+        assert "A tie was broken" in result
+        assert "1 vote was entered" in result
+
+        await sign_in(site, sent["invitation_link"])
+        browser = site.make_client()
+        assert (await browser.click("Yes", await browser.get(sent["poll_link"]))).toast
+
+        assert "Scribe" in "\n".join((await site.world.advance(days=2)).channel_posts)
+        await assert_verified(site.world)
+
+
 async def click_button(actor: Actor, payload: str) -> None:
     path, arguments = decode_payload(payload)
     click = replace(actor.make_request(""), source=RequestSource.CLICK, path=path, arguments=arguments)
@@ -173,9 +201,9 @@ def unpack_saved_file(name: str, folder: Path) -> Path:
     return file
 
 
-def load_saved_database(database: Database) -> None:
-    """Give an empty database the schema and the rows of 0.4.0, without using today's models."""
-    tables = json.loads((SAVED_DATA / "database.json").read_bytes())
+def load_saved_database(database: Database, folder: Path = SAVED_DATA) -> None:
+    """Give an empty database the schema and the rows of a release, without using today's models."""
+    tables = json.loads((folder / "database.json").read_bytes())
     _, (version,) = tables.pop("alembic_version")
     with database.begin_schema_change() as connection:
         command.upgrade(make_alembic_config(connection), version)
