@@ -165,8 +165,8 @@ async def test_emails_and_invitation_keep_their_budgets(site: Site, browser: Bro
         await ana.send('/action add "Book the room" who:"Amina Diallo" due:"16 december"')
         await site.world.advance(days=3)
         weekly = await receive_email(site)
-        assert weekly["Subject"] == "Digest for Harmattan: Confirm your vote by Tue 22 Dec"
+        assert weekly["Subject"] == "Confirm your vote by Tue 22 Dec: Adopt the data-sharing policy?"
         await page.goto("about:blank")  # The site forbids inline styles.
-        for email, words, controls in ((draft, 71, 4), (confirm, 91, 4), (weekly, 128, 7), (receipt, 54, 1)):
+        for email, words, controls in ((draft, 71, 4), (confirm, 95, 4), (weekly, 128, 7), (receipt, 54, 1)):
             await page.set_content(get_html(email))
             await check_screen_size(page, words, controls)

@@ -73,6 +73,8 @@ async def test_every_browser_path_in_the_guides_works(site: Site) -> None:
         visitor = six.clients["Ben"] if "Leave group" in instruction else ana
         page = await visitor.get("/coastal-data-wg")
         named = instruction.replace("the person's name", "**Ben**").replace("your name in the list", "**Ben**")
+        if "your name in the sidebar" in instruction:
+            page = await visitor.get("/account")
         for label in re.findall(r"\*\*(.+?)\*\*", named):
             if re.search(rf"popovertarget=[^>]*>\s*{re.escape(label)}\s*</button>", page.html_without_icons):
                 continue  # A menu's entries are already on the page.

@@ -225,7 +225,7 @@ async def test_overruling_needs_more_agreement_than_objectors(world: World, agre
 async def test_compulsory_secret_ballots_make_consensus_non_binding(world: World) -> None:
     ana, *_ = await create_five(world, 'majority overrides:"visibility=secret"')
 
-    assert "non-binding" in await read(ana, OPEN)
+    assert "non-binding" in (await ana.send(OPEN)).get_post()
 
 
 async def test_poll_of_an_earlier_release_keeps_its_quorum_after_an_edit(world: World) -> None:
@@ -303,7 +303,8 @@ async def test_nobody_can_determine_a_non_binding_rough_consensus_poll(
     world: World, charter: str, settings: str
 ) -> None:
     ana, ben, *others = await create_five(world, charter)
-    assert "non-binding" in await read(ben, f'/poll "Meet?" method:rough-consensus closes:"in 14 days" {settings}')
+    opened = await ben.send(f'/poll "Meet?" method:rough-consensus closes:"in 14 days" {settings}')
+    assert "non-binding" in opened.get_post()
     for member in (ben, *others):
         await member.send("/vote P-1 agree")
     await world.advance(days=15)

@@ -36,7 +36,7 @@ async def test_removed_member_cannot_vote_or_object(world: World) -> None:
     # The vote already cast still counts, and the other removed members are not awaited.
     await ana.send("/vote P-1 yes")
     await ana.send('/objection respond O-1 "It is paid." unchanged')
-    assert "Yes: 2" in (await ana.send("/poll close P-1 confirmed:yes")).text
+    assert "Yes: 2" in (await ana.send("/poll close P-1 confirmed:yes")).get_poll_outcome()
 
 
 async def test_readmitted_member_can_change_their_vote(world: World) -> None:

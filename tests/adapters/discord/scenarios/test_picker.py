@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from tests.adapters.discord.native_commands import SIGNATURES, TYPED_PATHS
+from tests.adapters.discord.native_commands import TYPED_PATHS
 from tests.adapters.discord.simulation import Member, SimulatedResponse, Simulation
 from tests.adapters.discord.users import get_select
+from tests.support.chat.parsing import SIGNATURES
 
 
 async def search_commands(member: Member, text: str) -> list[str]:
