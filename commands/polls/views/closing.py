@@ -24,10 +24,12 @@ from commands.polls.views.confirmations import format_saved_reason
 from storage.polls.polls import Poll
 
 
-def render_poll_closed(poll: Poll, outcome: PollOutcome | None) -> Reply:
-    """Confirm that a poll has closed. The `outcome` is for a caller who cannot see its card."""
-    line = replace(outcome.status_line, text=outcome.full_explanation) if outcome else Text("Poll closed.")
-    return Reply.from_parts(line, ButtonRow(list_choose_time_buttons(poll)))
+def render_poll_closed(poll: Poll, outcome: PollOutcome, *, sees_card: bool) -> Reply:
+    """Confirm that a poll has closed. Give its outcome only to a caller who cannot see its card, or must act on it."""
+    buttons = list_choose_time_buttons(poll)
+    if sees_card and not buttons:
+        return Reply.from_text(Text("Poll closed."))
+    return Reply.from_parts(replace(outcome.status_line, text=outcome.full_explanation), ButtonRow(buttons))
 
 
 def list_choose_time_buttons(poll: Poll) -> tuple[Button, ...]:
