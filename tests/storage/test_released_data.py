@@ -39,7 +39,7 @@ from storage.services.group_export import import_group
 from storage.services.migrate import make_alembic_config, migrate_database
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor
-from tests.support.scenarios.web_sessions import NEEDS_SESSION
+from tests.support.scenarios.web_sessions import NEEDS_SESSION, sign_in
 from tests.support.web.site import WebPage, open_site
 
 SAVED_DATA = Path(__file__).parents[1] / "data/0.4.0"
