@@ -83,9 +83,9 @@ def format_next_role_and_day(turn: NextTurn) -> Text:
     return Text("{role} from {day}", role=format_role_label(turn.role), day=ShortDay(turn.starts_at))
 
 
-def describe_recurrence(rotation: Rotation) -> LazyText:
-    """Describe how often a role changes, as part of a sentence."""
-    return Text("with every meeting") if rotation.follows_meetings else rotation.series.recurrence.describe()
+def describe_recurrence(rotation: Rotation, timezone: str) -> LazyText:
+    """Describe how often a role changes, as part of a sentence. Readers elsewhere are told the group's `timezone`."""
+    return Text("with every meeting") if rotation.follows_meetings else rotation.series.recurrence.describe(timezone)
 
 
 def format_turn(turn: Turn) -> LazyText:

@@ -159,3 +159,9 @@ async def test_start_today_keeps_a_chosen_order_unless_an_offer_was_sent(
     assert (await list_turn_holders(world))[:3] == holders
     await ana.click("Undo")
     assert "Mon 7 Dec · ben" in (await ana.send("/rotation show")).text
+
+
+async def test_new_rotation_names_the_groups_time_zone_to_a_coordinator_elsewhere(world: World) -> None:
+    ana, *_ = await create_group(world, timezone="Pacific/Auckland")
+    await ana.send("/settings zone:America/Lima")
+    assert "Auckland" in (await ana.send('/rotation create facilitator "every monday"')).text
