@@ -29,22 +29,18 @@ class VisitorPoll:
     """An open poll that is not part of the demo's history."""
 
     short_id: str
-    version_number: int
     rules: PollRules
     option_count: int
     closes_at: datetime
+    awaits_vote: bool
+    """Whether the member for whom it was loaded has yet to vote on its wording. Somebody who objects has answered."""
 
 
-def make_vote_lines(poll: VisitorPoll, *, is_edited: bool) -> dict[str, str]:
-    """Return the command with which each simulated member responds, by user name."""
-    if is_edited:  # This is “Keep my vote”. A new one would undo an objection that the visitor has raised.
-        return dict.fromkeys(SIMULATED_MEMBERS, f"/vote {poll.short_id} =")
+def make_vote_line(poll: VisitorPoll, name: str) -> str | None:
+    """Return the command with which a simulated member responds, or None if they have nothing to say."""
     if poll.rules.method is VotingMethod.ANSWERS:
-        return {name: f'/vote {poll.short_id} answer reason:"{text}"' for name, text in _WRITTEN_ANSWERS.items()}
-    return {
-        name: f'/vote {poll.short_id} choice:"{_make_choice(poll, position)}"'
-        for position, name in enumerate(SIMULATED_MEMBERS)
-    }
+        return f'/vote {poll.short_id} answer reason:"{_WRITTEN_ANSWERS[name]}"' if name in _WRITTEN_ANSWERS else None
+    return f'/vote {poll.short_id} choice:"{_make_choice(poll, SIMULATED_MEMBERS.index(name))}"'
 
 
 def _make_choice(poll: VisitorPoll, position: int) -> str:
