@@ -43,12 +43,12 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
                 await page.locator(".foot").evaluate("footer => footer.remove()")
                 await fit_viewport(page, 1280, 1100)
                 await save_screenshots(page, "consensus")
-            for name, path, height in (("register", GROUP_PATH, 960), ("decision", DECISION_PATH, 1040)):
+            for name, path, height in (("register", GROUP_PATH, 620), ("decision", DECISION_PATH, 1040)):
                 # Only the demo's home page signs a visitor in, so these are the public's pages.
                 await take_screenshots(browser, name, demo.url + path, max_height=height, script=REMOVE_DEMO_CONTROLS)
         async with open_site(f"sqlite:///{folder}/site.db") as site:
             link = get_email_link(await _send_poll_email(site))
-            await take_screenshots(browser, "vote-by-mail", link, width=390, max_height=820)
+            await take_screenshots(browser, "vote-by-mail", link, width=390, max_height=698)
 
 
 async def _send_poll_email(site: Site) -> EmailMessage:
