@@ -108,12 +108,12 @@ async def test_invitee_who_has_had_the_email_of_the_day_hears_of_a_restore_the_n
         await tea.publish_page("ana", "tea")
         await tea.invite("ana", "ivo", accepts=False)
         await ana.send('/poll "Green tea?" closes:"in 20 days"')
-        await tea.world.advance(days=1, hours=1)
+        await tea.world.advance(hours=1)
 
         await restore_from_backup(tea.world, create_backup(tea.world))
         await tea.world.advance(days=3)
 
-        assert tea.list_times("ivo", "Green tea?") == ["Wed 2 09:00", "Thu 3 09:00"]
+        assert tea.list_times("ivo", "Green tea?") == ["Tue 1 09:02", "Wed 2 09:00"]
 
 
 async def test_restore_reverts_offices_and_memberships(world: World, steering_group: list[Actor]) -> None:

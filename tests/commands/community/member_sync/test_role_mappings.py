@@ -88,7 +88,7 @@ async def test_role_acquired_after_opening_gives_no_vote(world: World) -> None:
         await actor.add_platform_role("@ngo")
         assert "This poll opened before you joined" in (await actor.click("Yes", on="P-2", expect="refusal")).text
     assert "eve" in (await ana.send("/member list")).text
-    assert "Rejected" in (await ana.send("/poll close P-2 confirmed:yes")).text
+    assert "Rejected" in (await ana.send("/poll close P-2 confirmed:yes")).get_poll_outcome()
     await ana.remove_platform_role("@ngo")
     assert read_turnout((await ana.send('/poll "Again?"')).get_post()) == (0, 5), "she was here before, and stays"
 
