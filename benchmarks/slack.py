@@ -60,7 +60,7 @@ async def _measure_requests(folder: Path) -> list[Measurement]:
 
         async def request_digests() -> None:
             while True:
-                await slack.run_command(bot.url, "digest show", COORDINATOR, LARGE_CHANNEL, expect="Write part")
+                await slack.run_command(bot.url, "digest show", COORDINATOR, LARGE_CHANNEL, expect="Digest for")
 
         async def time_calls(client: Callable[[int], Awaitable[object]], timings: Timings) -> None:
             with timings.measure():
