@@ -81,10 +81,6 @@ def _finalize_output(value: object) -> object:
     return render_text(value, *_active.get()) if isinstance(value, Text | Plural) else value
 
 
-def _make_plural(singular: str, plural: str, n: int, /, **args: TextArg) -> Plural:
-    return i18n.make_plural_from_trusted_source(singular, plural, n, args)
-
-
 def _format_plain(value: TextArg) -> str:
     """Format a text without tags, for an attribute or a title. Autoescaping then applies."""
     return format_text(Text("{value}", value=value), _active.get()[0], _PLAIN)
@@ -141,7 +137,7 @@ def create_environment(*packages: str) -> Environment:
     )
     functions: dict[str, Any] = {
         "_": Text,
-        "ngettext": _make_plural,
+        "ngettext": i18n.make_plural_from_trusted_source,
         "bold": i18n.Bold,
         "link": i18n.Link,
         "join_and": i18n.join_and,
