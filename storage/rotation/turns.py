@@ -81,7 +81,7 @@ class AssigneeStatus(StrEnum):
     OVERRIDDEN = "overridden"
     """A coordinator chose somebody else."""
     REPLANNED = "replanned"
-    """An earlier turn changed hands, and the order then chose somebody else."""
+    """The order has since chosen somebody else. If they were only shown, the row is deleted with the offer."""
     UNAVAILABLE = "unavailable"
     """They are away, cannot be reached, or do not take part any more."""
 
@@ -198,6 +198,11 @@ class Turn(Model, table=True):
     def short_id(self) -> str:
         """The id that people type."""
         return f"T-{self.number}"
+
+    @property
+    def midpoint(self) -> datetime:
+        """The instant that decides for whom it counts."""
+        return self.starts_at + (self.ends_at - self.starts_at) / 2
 
     @property
     def is_upcoming(self) -> bool:

@@ -8,14 +8,14 @@ from datetime import datetime
 from bot.dates.timezones import move_local_time
 from commands.common.context import Context
 from commands.rotation.domain.confirmation import get_notice_start
-from commands.rotation.domain.plan import RotationState, list_serving_assignees
+from commands.rotation.domain.plan import RotationState, list_earlier_claims, list_serving_assignees
 from commands.rotation.domain.schedule import TurnPeriod, TurnSchedule, match_turns_to_periods
 from storage import audit
 from storage.audit_kinds import TurnAudit
 from storage.db import short_ids
 from storage.rotation import turns
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import Turn, TurnStatus
+from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 
 MIN_UPCOMING_TURNS = 6
 """The number of upcoming turns that are always stored. More are added to cover the notice period."""
@@ -156,7 +156,8 @@ def reschedule_turn(ctx: Context, turn: Turn, period: TurnPeriod) -> None:
     turn.starts_at = period.starts_at
     turn.ends_at = period.ends_at
     if turn.is_called_off:
-        turn.state = TurnStatus.ASSIGNED if turn.assignments else TurnStatus.PLANNED
+        was_offered = any(row.state != AssigneeStatus.REPLANNED for row in turn.assignments)
+        turn.state = TurnStatus.ASSIGNED if was_offered else TurnStatus.PLANNED
     if turn.state != TurnStatus.PLANNED:
         turn.rescheduled_at = ctx.now
 
@@ -166,7 +167,15 @@ def call_off_turn(ctx: Context, turn: Turn, status: TurnStatus) -> None:
     turns.cancel_swap_requests(ctx.tx, turn.id)
     turn.mark_changed(ctx.now)
     if turn.state == TurnStatus.PLANNED:
-        turn.assignments.clear()
+        release_shown_holders(turn, ctx.now)
     elif turn.is_unfinished:
         turn.rescheduled_at = ctx.now
     turn.state = status
+
+
+def release_shown_holders(turn: Turn, now: datetime) -> None:
+    """Empty a turn that is only planned. Its holders keep a claim to it, in case the change is undone."""
+    claims = {row.participant_number: row for row in list_earlier_claims(turn, now)}
+    for holder in turn.holders:
+        claims.setdefault(holder.participant_number, holder).set_state(AssigneeStatus.REPLANNED, now)
+    turn.assignments = list(claims.values())

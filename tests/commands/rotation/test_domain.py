@@ -6,6 +6,7 @@ from collections import Counter
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 from itertools import pairwise
+from random import Random  # noqa: TID251 - the plans are seeded
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -281,6 +282,55 @@ def test_accepting_planned_turns_changes_no_holder(sizes: list[int], seed: str, 
     assert [assigned.holders for assigned in plan_turns(people, options, [], turns)] == holders
 
 
+def make_disturbed_plan(random: Random) -> tuple[list[PoolMember], OrderOptions, list[FutureTurn]]:
+    """Build a rotation of any kind, with absences, in which some turns are fixed and anybody is shown."""
+    people = [
+        member._replace(region=random.choice("ab"), absences=((since, since + random.randrange(4) * WEEK),))
+        for member in make_pool(*random.choices((1, 1, 2, 4), k=random.randint(2, 4)))
+        for since in [START + random.randrange(8) * WEEK]
+    ]
+    random.shuffle(people)
+    options = random.choice(
+        (
+            OrderOptions(),
+            OrderOptions(sharing_rule=TurnSharingRule.BY_MEMBER_COUNT),
+            OrderOptions(listed_numbers=tuple(member.participant_number for member in people)),
+            OrderOptions(listed_groups=tuple(dict.fromkeys(member.stakeholder_id for member in people))),
+        )
+    )
+    options = replace(options, holders_per_turn=random.randint(1, 2))
+    turns = []
+    for week in range(8):
+        holders, others = (
+            tuple(member.as_turn_holder for member in random.sample(people, options.holders_per_turn)) for _ in range(2)
+        )
+        turn = FutureTurn(starts_at=START + week * WEEK, holders=holders, shown_holders=holders, needs_backup=False)
+        fixed = replace(turn, is_assigned=True, changes=HolderChanges(random.choice(((), others))))
+        turns.append(fixed if random.random() < 0.3 else turn)
+    return people, options, turns
+
+
+@pytest.mark.seeds(1, fuzz=10)
+def test_shown_plan_outlasts_time_acceptances_and_other_rotations(seed: int) -> None:
+    random = Random(seed)
+    for _ in range(1000):
+        people, options, turns = make_disturbed_plan(random)
+        shown = [assigned.holders for assigned in plan_turns(people, options, [], turns)]
+        turns = [
+            replace(
+                turn,
+                holders=holders,
+                shown_holders=holders,
+                is_assigned=turn.is_assigned or random.random() < 0.3,
+                busy_participant_numbers=frozenset({random.choice(people).participant_number}),
+            )
+            for turn, holders in zip(turns, shown, strict=True)
+        ]
+        weeks = random.randrange(3)
+        past = [PastTurn(turn.starts_at, turn.holders, turn.changes) for turn in turns[:weeks] if turn.holders]
+        assert [assigned.holders for assigned in plan_turns(people, options, past, turns[weeks:])] == shown[weeks:]
+
+
 # Availability
 
 
@@ -526,7 +576,7 @@ def test_stand_in_is_never_next_and_the_relieved_member_only_in_a_pair(
     options = OrderOptions(tiebreak_seed=seed, listed_numbers=listed)
     *past, given_up, following = simulate_turns(people, options, count + 1)
     number = given_up.holders[0].participant_number
-    past.append(PastTurn(given_up.starts_at, following.holders, HolderChanges((number,), frozenset({number}))))
+    past.append(PastTurn(given_up.starts_at, following.holders, HolderChanges(given_up.holders, frozenset({number}))))
     (planned,) = plan_turns(people, options, past, [FutureTurn(starts_at=following.starts_at)])
     assert planned.holders != following.holders
     assert planned.holders != given_up.holders or len(people) == 2
@@ -543,7 +593,7 @@ def test_stand_in_serves_again_only_after_everybody_else(
     *past, given_up = planned[:count]
     stand_in = planned[count + distance % (size - 1)].holders
     number = given_up.holders[0].participant_number
-    past.append(PastTurn(given_up.starts_at, stand_in, HolderChanges((number,), frozenset({number}))))
+    past.append(PastTurn(given_up.starts_at, stand_in, HolderChanges(given_up.holders, frozenset({number}))))
 
     following = [slot.holders for slot in continue_turns(people, options, past, 3 * size)[count:]]
 

@@ -134,7 +134,7 @@ async def test_offered_turn_of_a_stand_in_comes_later(world: World, way: str) ->
     await second.send("/rotation accept T-1")
 
     holders = await list_turn_holders(world)
-    assert holders[0] == holders[4] == second.name
+    assert holders[0] == second.name
     assert len(set(holders[:4])) == 4, "each stakeholder group serves once in the round"
     day = await world.advance(days=1)
     assert "No longer your turn" in "".join(day.list_dms(second.name))
@@ -154,7 +154,7 @@ async def test_undo_gives_a_stand_in_their_own_turn_back(world: World) -> None:
     assert not (await world.advance(days=1)).list_dms("dan")
 
 
-async def test_backup_who_has_accepted_the_next_turn_does_not_serve_twice_running(world: World) -> None:
+async def test_backup_who_has_accepted_the_next_turn_keeps_it(world: World) -> None:
     ana, ben, cleo, *_ = await create_group(world)
     await ana.send(CREATE_LIST)
     await world.advance(days=8)
@@ -163,8 +163,8 @@ async def test_backup_who_has_accepted_the_next_turn_does_not_serve_twice_runnin
     await ben.send("/rotation decline T-1")
     await cleo.send("/rotation accept T-1")
 
-    assert await list_next_turns(world) == ["7 cleo", "14 dan", "21 ben"]
-    assert "No longer your turn" in "".join((await world.advance(days=1)).list_dms("cleo"))
+    assert await list_next_turns(world) == ["7 cleo", "14 cleo", "21 dan"]
+    assert "No longer your turn" not in "".join((await world.advance(days=1)).list_dms("cleo"))
 
 
 async def test_undo_leaves_a_stand_ins_turn_with_whoever_has_accepted_it_since(world: World) -> None:

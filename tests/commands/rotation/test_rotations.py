@@ -278,12 +278,10 @@ async def test_member_who_tries_to_skip_a_turn_can_decline_it(world: World) -> N
 
 
 async def test_coordinator_can_skip_a_turn(world: World) -> None:
-    people, (_, second, third, _) = await start_rotation(world)
+    people, (_, second, third, fourth) = await start_rotation(world)
     response = await people["zed"].send('/rotation assign T-2 nobody "Holidays"')
     assert response.text.startswith("The turn from Tue 15 Dec to Mon 21 Dec will be skipped.")
-    assert (await list_turn_holders(world))[:3] == [(await list_turn_holders(world))[0], "", second.name], (
-        "they come a week later"
-    )
+    assert (await list_turn_holders(world))[1:5] == ["", third.name, fourth.name, second.name], "they end the round"
     await world.advance_to(FIRST_TURN_START + WEEK + timedelta(minutes=1))
     assert not await read_inbox_text(people["zed"]) or "No one is available" not in await read_inbox_text(people["zed"])
     assert "Holidays" in (await third.send("/rotation show T-2 section:order")).text
@@ -368,7 +366,7 @@ async def test_group_without_stakeholder_groups_rotates_among_its_members(world:
     current = (await ana.send("/rotation show")).text
     assert all(name in current for name in names), "one facilitates, one is the backup, one comes then"
     explanation = (await ana.send("/rotation show R-1 section:order")).text
-    assert "the one who has waited longest goes next" in explanation
+    assert "whoever has waited longest" in explanation
     assert "()" not in explanation
 
 

@@ -35,7 +35,7 @@ async def test_volunteer_moves_their_turn_earlier_until_it_is_taken_back(
     ]
     await fourth.click("Volunteer for Tue 15 Dec")
     views.append(format_view(world.last_response))
-    assert (await list_turn_holders(world))[:4] == [first.name, fourth.name, second.name, third.name]
+    assert (await list_turn_holders(world))[:4] == [first.name, fourth.name, third.name, second.name]
     await fourth.send('/poll open "May I already?"', expect="refusal")
     await world.advance(minutes=2)
     views.append(format_view(world.get_message("volunteered", f"dm:{second.name}")))
@@ -94,7 +94,7 @@ async def test_turn_is_not_taken_back_after_its_start_or_after_accepting_another
 ) -> None:
     _, (first, *_, fourth) = await start_rotation(world)
     await fourth.send("/rotation volunteer R-1")
-    await (world.advance_to(FIRST_TURN_START) if has_started else first.send("/rotation accept T-2"))
+    await (world.advance_to(FIRST_TURN_START) if has_started else first.send("/rotation accept T-4"))
     await first.send("/rotation accept T-1", expect="refusal")
     assert "Keep my turn" not in (await first.send("/rotation show")).text
 
