@@ -263,13 +263,12 @@ async def test_member_who_joined_after_a_poll_opened_gets_an_explanation(world: 
 
 async def test_non_member_who_votes_is_asked_for_a_stakeholder_group(world: World) -> None:
     ana, *_ = await create_group(world, members=MEMBERS)
-    dan = world.get_actor("dan")
-    for polls in range(2):
-        await ana.send(f'/poll "Question {polls}?"')
-        rejected = await dan.send("/vote yes", expect="refusal")
-        if polls > 0:
-            rejected = await dan.click("P-1 Question 0? (open)", expect="refusal")
-        assert "Which stakeholder group do you represent?" in rejected.text
+    dan, eve = world.get_actors("dan", "eve")
+    await ana.send('/poll "Question 0?"')
+    assert "Whom do you represent?" in (await dan.send("/vote yes")).text
+    await ana.send('/poll "Question 1?"')
+    await eve.send("/vote yes", expect="refusal")
+    assert "Whom do you represent?" in (await eve.click("P-1 Question 0? (open)")).text
 
 
 async def test_vote_without_an_id_asks_which_of_several_polls(world: World) -> None:

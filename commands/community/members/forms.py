@@ -73,7 +73,7 @@ def customize_role_form(ctx: Context, known: Mapping[str, Any], form: Form) -> F
     if person is None or isinstance(person, PlatformUserGroup):
         return form
     member = selectors.get_member(ctx, person)
-    current_values = {"role": member.role.value, "+vote": "vote" if member.can_vote else ""}
+    current_values = {"role": member.role.value, "+vote": "" if member.is_staff else "vote"}
     return form.with_initial_values(
         current_values | ({"until": f"{member.term_ends_at:%Y-%m-%d}"} if member.term_ends_at else {})
     )

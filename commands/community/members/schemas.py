@@ -53,6 +53,10 @@ class Member(PersonRef, Exportable):
     role: Role
     role_label: str
     can_vote: bool
+    no_vote_label: str | None
+    """Why they have no vote, unless their role says so: they are staff, or a non-voting member."""
+    vote_actions: list[Action]
+    """For a coordinator, the action that gives a non-voting member a vote."""
     affiliation: str | None
     region: str | None
     joined_at: AwareDatetime

@@ -5,9 +5,11 @@ from __future__ import annotations
 from bot.domain.members import Role
 from bot.domain.polls.methods import VotingMethod
 from bot.errors import CommandError, ErrorCode, FieldError
+from bot.framework.permissions import require_joined
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.polls.commands.opening import OpenConsensusOrPublicCall
+from commands.polls.commands.opening import OpenConsensusOrPublicCall, OpenPoll
+from commands.polls.domain.details import is_informal
 from storage.polls.polls import Poll
 
 
@@ -25,3 +27,9 @@ def require_can_post(ctx: Context, poll: Poll) -> None:
     text = Text("Under your decision rules, only a facilitator can post a proposal.")
     error = FieldError(name, text, ((Text("Post as quick poll"), value),))
     raise CommandError(text, ErrorCode.NOT_ALLOWED, (error,))
+
+
+def require_proposer_joined(ctx: Context, poll: Poll) -> None:
+    """Have a non-voting member join before they propose a decision, so that they are on its roll."""
+    if not is_informal(poll):
+        require_joined(ctx, OpenPoll)

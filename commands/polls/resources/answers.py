@@ -16,7 +16,7 @@ from commands.common.context import Context
 from commands.polls import schemas
 from commands.polls.commands.answers import DeleteAnswer
 from commands.polls.domain.details import PollDetails
-from commands.polls.permissions import can_vote
+from commands.polls.permissions import is_offered_ballot
 from commands.polls.selectors.forecasts import list_chat_channels
 from commands.polls.selectors.own_vote import find_own_voter
 from commands.polls.selectors.read_models import make_vote
@@ -54,7 +54,9 @@ def make_written_answers(ctx: Context, groups: StakeholderGroupIndex, details: P
         own_text=(voter.reason or None) if voter and is_visible else None,
         audience=ctx.localize(answers.format_audience(list_chat_channels(ctx))) if is_visible else None,
         actions=[
-            make_action(button, ctx.localize) for button in labels.make_response_buttons(poll) if can_vote(ctx, poll)
+            make_action(button, ctx.localize)
+            for button in labels.make_response_buttons(poll)
+            if is_offered_ballot(ctx, poll)
         ],
     )
 

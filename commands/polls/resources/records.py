@@ -8,7 +8,7 @@ from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.polls import schemas
 from commands.polls.domain.details import PollDetails, RecordDetails
-from commands.polls.permissions import can_vote
+from commands.polls.permissions import is_offered_ballot
 from commands.polls.views import records
 from storage.members.references import get_person_refs
 
@@ -18,7 +18,7 @@ def make_attendance(ctx: Context, details: PollDetails, record: RecordDetails) -
     poll = details.poll
     numbers = [attendee.number for attendee in record.attendees if not ctx.is_outsider]
     people = get_person_refs(ctx, numbers)
-    buttons = records.make_response_buttons(poll, details.prospect) if can_vote(ctx, poll) else ()
+    buttons = records.make_response_buttons(poll, details.prospect) if is_offered_ballot(ctx, poll) else ()
     if buttons and ctx.membership_or_none and ctx.membership.participant_number == poll.proposer_number:
         buttons = (*records.make_next_step_buttons(poll), *buttons)
     return schemas.RecordedAttendance(

@@ -56,7 +56,7 @@ def make_ballot_paper(ctx: Context, details: PollDetails, own: CallerVote) -> sc
     poll = details.poll
     method = details.rules.method
     may_take_part = ctx.membership_or_none is not None or poll.has_record_date
-    if not (may_take_part and permissions.can_vote(ctx, poll)):
+    if not (may_take_part and permissions.is_offered_ballot(ctx, poll)):
         return None
     choices, shortcuts = _get_answers(ctx, details)
     return schemas.BallotPaper(

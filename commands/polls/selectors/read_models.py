@@ -20,7 +20,7 @@ from commands.polls.domain.counting.silence import list_silent_rows
 from commands.polls.domain.details import has_ended
 from commands.polls.domain.outcome import PollOutcome, Silence
 from commands.polls.domain.versions import Passage
-from commands.polls.permissions import can_vote
+from commands.polls.permissions import is_offered_ballot
 from commands.polls.schemas import Choice, OutcomeTone, PollState, PollSummary, Side
 from commands.polls.selectors.counts import count_votes_by_poll, make_turnout_rows
 from commands.polls.selectors.outcome import list_outcomes
@@ -143,7 +143,7 @@ def make_summary(
         turnout=turnout if rows and has_count and not poll.is_record else None,
         agreement=agreement,
         outcome=make_outcome(ctx, outcome) if outcome else None,
-        viewer_can_vote=can_vote(ctx, poll),
+        viewer_can_vote=is_offered_ballot(ctx, poll),
         viewer_has_voted=has_voted(find_own_voter(ctx, poll)),
     )
 

@@ -52,7 +52,7 @@ def show_rotation(ctx: Context, command: ShowRotation) -> Reply:
             counts,
             _list_buttons(ctx, state),
             plans.describe_schedule(ctx, state.rotation),
-            plans.explain_vacancies(ctx, state),
+            plans.explain_vacancies(ctx, state) or ([] if ctx.is_outsider else overview.list_undeclared(state)),
             next_turn=next_turns.get(state.rotation.key),
             shows_answers=not ctx.is_outsider,
         )

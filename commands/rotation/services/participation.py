@@ -134,9 +134,10 @@ def set_opt_out(ctx: Context, rotation: Rotation, member: PoolMember, *, rejoin:
     is_own = member.participant_number == ctx.membership.participant_number
     if not member.is_in_pool:
         raise CommandError(overview.format_opt_out_status(member.name, is_returning=False))
-    if member.is_opted_out is not rejoin and not is_own:
+    is_unchanged = member.is_opted_out is not rejoin and not member.is_undeclared
+    if is_unchanged and not is_own:
         raise CommandError(overview.format_opt_out_status(member.name, is_returning=rejoin))
-    if member.is_opted_out is not rejoin:
+    if is_unchanged:
         raise CommandError(
             Text("You are already taking part in this rotation.")
             if rejoin

@@ -156,6 +156,16 @@ def format_unreachable(names: Sequence[str]) -> LazyText:
     )
 
 
+def format_undeclared(names: Sequence[str]) -> LazyText:
+    """Say that some voters get no turns, because they have not said whom they represent."""
+    return Plural(
+        "{names} gets no turns until they choose a stakeholder group or opt in.",
+        "{names} get no turns until they choose a stakeholder group or opt in.",
+        n=len(names),
+        names=join_with_overflow_count(names, _MAX_EXCLUDED_NAMES),
+    )
+
+
 def format_without_vote(names: Sequence[str]) -> LazyText:
     """Say that some members get no turns, because they cannot vote."""
     return Plural(

@@ -66,6 +66,8 @@ async def test_pending_vote_of_a_non_member_is_not_cast_after_an_edit(world: Wor
     ana, *_ = await create_group(world)
     await ana.send(f'/poll "{KEEP}"')
     zoe = world.get_actor("zoe")
+    await zoe.send('/remind me "Dentist" tomorrow')
+    await zoe.send("/member leave")  # A former member is asked before joining again.
     await zoe.send("/vote P-1 yes", expect="refusal")
     await ana.send(f'/poll P-1 edit "{PUBLISH}" confirmed:yes')
     assert "The question has just changed." in (await zoe.click("Government", expect="refusal")).text

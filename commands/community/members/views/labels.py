@@ -28,9 +28,16 @@ def format_representation(member: Member) -> Text:
             name=Bold(member.name),
             stakeholder=StakeholderName(member.stakeholder),
         )
-    if not member.can_vote:
+    if member.is_staff:
+        return Text("{name} is non-voting staff.", name=Bold(member.name))
+    if member.is_non_voting_member:
         return Text("{name} is a non-voting member.", name=Bold(member.name))
     return Text("{name} is a member.", name=Bold(member.name))
+
+
+def format_vote_given(member: Member) -> Text:
+    """Return the sentence that says that a non-voting member has become a voter."""
+    return Text("{name} is now a voting member.", name=member.name)
 
 
 def format_already_member_notice(member: Member) -> LazyText:

@@ -137,7 +137,7 @@ def _award_seat(ctx: Context, poll: Poll, election: Election, candidate: Candida
     if member is None:
         return
     votes = (
-        member.can_vote
+        not member.is_staff
         or election.role is Role.MEMBER
         or voter_rolls.find_by_number(ctx.tx, poll.id, member.participant_number) is not None
     )

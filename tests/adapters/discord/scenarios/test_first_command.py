@@ -25,6 +25,19 @@ async def test_three_strangers_vote_in_a_quick_poll_with_one_click_each(simulati
     assert "Pizza: 3" in get_text(simulation.get_message("P-1"))
 
 
+async def test_three_strangers_agree_with_one_click_each_and_a_fourth_blocks(simulation: Simulation) -> None:
+    ana = simulation.add_user("ana", can_manage_channels=True)
+    refusal = await ana.run_line('consensus "Meet monthly?"')
+    await ana.submit_modal(await ana.click("Create a group", refusal.data), zone="Nairobi")
+    card = simulation.get_message("Proposed by")
+    for name in ("ben", "cleo", "dan"):
+        assert "You voted **Agree**" in (await simulation.add_user(name).click("Agree", card)).text
+    eve = simulation.add_user("eve")
+    await eve.submit_modal(await eve.click("Object", card), text="Too often")
+    await simulation.advance(days=8)
+    assert simulation.has_message("No consensus")
+
+
 @pytest.mark.parametrize(
     ("line", "listing", "expected"),
     [
