@@ -31,6 +31,7 @@ COLUMNS_PARAM: Final = TextParam(
     max_length=4000,
 )
 IGNORED_COLUMN: Final = "ignore"
+PASSWORD_COLUMN: Final = "password"  # noqa: S105 (the name of a column)
 SURPLUS_COLUMN: Final = "surplus"
 MAX_LIST_LINES: Final = 2000
 MAX_IGNORED_LISTED: Final = 20
@@ -84,8 +85,8 @@ class PastedList(ABC):
     Attributes:
         rows: The entries. Reading stops once there are more than `MAX_LIST_LINES`.
         heading: The cells of a table's heading. Empty for any other list.
-        columns: The meaning of each column, which is "" while it is unknown.
-        questions: A menu for each column that is used or unknown, by index.
+        columns: The meaning of each column, which is "" while it is unknown or its answer is refused.
+        questions: A menu for each column that is used, unknown or answered, by index.
         skipped: The titles and other lines that are not entries, by line number.
     """
 
@@ -111,8 +112,15 @@ class PastedList(ABC):
         else:
             self.heading = self._split_line(lines[start])[:_MAX_COLUMNS]
             self.rows = [*islice(self._read_table(lines, start), MAX_LIST_LINES + 1)]
-        self.columns = self.identify_columns() if self.heading else []
-        self.questions = dict(self._ask_about_columns(answers))
+        self._keys = self._list_keys()
+        self._guesses = self._guess_columns() if self.heading else []
+        self._answers = self._parse_answers(answers)
+        self.columns = [*map(self._choose_meaning, range(len(self.heading)))]
+        self.questions = {
+            index: self._make_menu(index)
+            for index, guess in enumerate(self._guesses)
+            if guess != IGNORED_COLUMN or index in self._answers
+        }
 
     @abstractmethod
     def is_value(self, cell: str) -> bool:
@@ -294,64 +302,80 @@ class PastedList(ABC):
 
     # The meanings of columns
 
-    def _ask_about_columns(self, answers: Sequence[str]) -> Iterator[tuple[int, FormField]]:
-        """Yield the index and menu of each used or unknown column, and enter its answer in `columns` if it is valid."""
-        pairs = (answer.rpartition("=") for text in answers for answer in split_list(text))
-        meanings = {_make_key(name): self.find_column(word) or _make_key(word) for name, _, word in pairs}
-        choices = {IGNORED_COLUMN: Text("Ignore this column")}
-        unknown = self.list_unknown_columns()
-        known = [(index, key) for index, key in enumerate(self._list_keys()) if self.columns[index]]
-        self.columns = [column or IGNORED_COLUMN for column in self.columns]
-        for index, key in known:
-            meaning = self.columns[index]
-            self.columns[index] = IGNORED_COLUMN if meanings.get(key) == IGNORED_COLUMN else meaning
-            label = self.column_labels.get(meaning, Text("Use this column"))
-            yield index, self._make_menu(index, key, {meaning: label} | choices, self.columns[index])
-        choices |= {meaning: label for meaning, label in self.column_labels.items() if meaning not in self.columns}
-        for index, key in unknown:
-            meaning = meanings.get(key, "")
-            is_valid = meaning == IGNORED_COLUMN or (meaning in choices and meaning not in self.columns)
-            self.columns[index] = meaning if is_valid else ""
-            yield index, self._make_question(index, key, choices, is_invalid=key in meanings and not is_valid)
-
     def _list_keys(self) -> list[str]:
         """List what answers call each column: its heading or, if that is blank or repeated, its number from 1."""
         keys = [*map(_make_key, self.heading)]
         return [key if key and keys.count(key) == 1 else str(number) for number, key in enumerate(keys, 1)]
 
-    def list_unknown_columns(self) -> list[tuple[int, str]]:
-        """List the index and key of each column that has values but no meaning."""
-        keys = self._list_keys()
-        unused = [pattern for key, pattern in self.unused_export_headings.items() if key in keys]
-        return [
-            (index, key)
-            for index, key in enumerate(keys)
-            if not self.columns[index] and self.list_values(index)
-            if self.heading[index] != "#" and not re.fullmatch("|".join(("no", "id", *unused)), key)
-        ]
+    def _guess_columns(self) -> list[str]:
+        """Return the meaning of each column before any answer, or "" if it has to be asked."""
+        unused = (pattern for key, pattern in self.unused_export_headings.items() if key in self._keys)
+        unused_key = re.compile("|".join(("no", "id", *unused)))
+        guesses = self.identify_columns()
+        for index, key in enumerate(self._keys):
+            if self.heading[index] == "#" or unused_key.fullmatch(key) or not self.list_values(index):
+                guesses[index] = guesses[index] or IGNORED_COLUMN
+        return guesses
 
-    def _make_question(self, index: int, key: str, choices: Mapping[str, Text], *, is_invalid: bool) -> FormField:
-        example = self.list_values(index)[0][:MAX_QUOTED_LENGTH]
-        return replace(
-            self._make_menu(index, key, choices, self.columns[index] or self.guess_column(example)),
-            hint=Text("What does this column contain? Its first value is “{example}”.", example=example),
-            error=Text("Choose a meaning that no other column has, or ignore this column.") if is_invalid else None,
+    def _parse_answers(self, answers: Sequence[str]) -> dict[int, str]:
+        """Return the meanings that a person has given, by the index of their column."""
+        pairs = (answer.rpartition("=") for text in answers for answer in split_list(text))
+        meanings = {_make_key(name): self.find_column(word) or _make_key(word) for name, _, word in pairs}
+        return {index: meanings[key] for index, key in enumerate(self._keys) if key in meanings}
+
+    def _choose_meaning(self, index: int) -> str:
+        """Return a column's meaning, or "". An answer beats a guess, and two answers with one meaning are refused."""
+        meaning = self._answers.get(index, self._guesses[index])
+        if meaning not in self._get_choices(index):
+            return ""
+        rivals = [other for other, answer in self._answers.items() if answer == meaning and other != index]
+        # An export may rightly have several columns of one kind, such as "Deactivated" and "Banned".
+        is_guessed = all(self._guesses[other] == meaning for other in (index, *rivals))
+        if meaning == IGNORED_COLUMN or is_guessed or not rivals:
+            return meaning
+        return "" if index in self._answers else IGNORED_COLUMN
+
+    def _get_choices(self, index: int) -> dict[str, Text]:
+        """Return the label of each meaning that a column can be given. Passwords never become anything else."""
+        guess = self._guesses[index]
+        choices = {IGNORED_COLUMN: Text("Ignore this column")}
+        if guess != PASSWORD_COLUMN:
+            choices.update(self.column_labels)
+        if guess:
+            choices.setdefault(guess, Text("Use this column"))
+        return choices
+
+    def list_unknown_columns(self) -> list[int]:
+        """List the indexes of the columns that still need an answer."""
+        return [index for index, meaning in enumerate(self.columns) if not meaning]
+
+    def _make_menu(self, index: int) -> FormField:
+        key = self._keys[index]
+        choices = self._get_choices(index)
+        example = next(iter(self.list_values(index)), "")[:MAX_QUOTED_LENGTH]
+        suggestion = self.guess_column(example)
+        candidates = (
+            self.columns[index],
+            self._answers.get(index, ""),
+            "" if suggestion in self.columns else suggestion,
         )
-
-    def _make_menu(self, index: int, key: str, choices: Mapping[str, Text], meaning: str) -> FormField:
+        hint = Text("What does this column contain? Its first value is “{example}”.", example=example)
+        is_refused = index in self._answers and not self.columns[index]
         return FormField(
             f"columns {key}=",
             Text("Column “{heading}”", heading=self.heading[index].lstrip("# ")[:MAX_QUOTED_LENGTH] or key),
             FieldType.SELECT,
             required=True,
-            value=meaning if meaning in choices else IGNORED_COLUMN,
+            value=next((meaning for meaning in candidates if meaning in choices), IGNORED_COLUMN),
             choices=tuple(Suggestion(*choice) for choice in choices.items()),
+            hint=None if self._guesses[index] else hint,
+            error=Text("Choose a meaning that no other column has, or ignore this column.") if is_refused else None,
         )
 
     def format_answers(self) -> str:
-        """Return the valid answers about columns, as a value of `COLUMNS_PARAM`."""
-        answered = (field for index, field in self.questions.items() if self.columns[index])
-        return join_list(field.name.removeprefix("columns ") + field.value for field in answered)
+        """Return the valid answers that differ from the guesses, as a value of `COLUMNS_PARAM`."""
+        indexes = (index for index in self._answers if self.columns[index] not in ("", self._guesses[index]))
+        return join_list(f"{self._keys[index]}={self.columns[index]}" for index in indexes)
 
     def add_questions(self, form: Form) -> Form:
         """Add the menus to a form. Unanswered ones come first, and `earlier_columns` keeps what does not fit."""

@@ -397,3 +397,55 @@ async def test_french_pour_sets_a_deadline_only_before_a_date(world: World) -> N
         ("Traduire pour Sam", None, None),
         ("Louer pour deux semaines", None, None),
     ]
+
+
+@pytest.mark.parametrize(
+    ("answers", "columns"),
+    [
+        ("", ["name", "", "ignore", "password"]),
+        ("delegate=name", ["ignore", "name", "ignore", "password"]),
+        ("member=organisation | delegate=name | id=status", ["affiliation", "name", "status", "password"]),
+        ("member=name | delegate=name", ["", "", "ignore", "password"]),
+        ("member=nonsense | delegate=ignore", ["", "ignore", "ignore", "password"]),
+        ("delegate=ignore | password=region", ["name", "ignore", "ignore", ""]),
+    ],
+)
+def test_answer_about_a_column_beats_a_guess_but_not_another_answer(answers: str, columns: list[str]) -> None:
+    table = "Member,Delegate,Id,Password\nReef,Kaja,1,secret"
+    earlier = PastedMemberList(table, "member=name").format_answers()
+    assert PastedMemberList(table, earlier, answers).columns == columns
+
+
+def test_every_menu_offers_every_meaning_and_its_default_is_accepted() -> None:
+    table = "Name,Role,Seat,Banned,Deleted\nKaja,member,observer,no,no"
+    menus = PastedMemberList(table).questions.values()
+    for menu in menus:
+        assert {choice.value for choice in menu.choices} > PastedMemberList.column_labels.keys()
+    defaults = (menu.name.removeprefix("columns ") + menu.value for menu in menus)
+    assert not PastedMemberList(table, *defaults).list_unknown_columns()
+
+
+@pytest.mark.parametrize(
+    ("text", "marked"),
+    [
+        ("Max, Reef | Industry | Uma, Pano", ["Industry"]),
+        ("Max (Reef) | Industry | Uma <uma@a.example>", ["Industry"]),
+        ("Name,Company | Max,Reef | Industry, | Uma,Pano", ["Industry"]),
+        ("Max, Reef | Industry: | Uma, Pano | Fay", []),
+        ("Chair: Fay | @ben | Max, Reef | Uma, Pano", []),
+        ("Max | Fay | Uma, Pano", []),
+    ],
+)
+def test_bare_line_among_details_is_kept_and_marked(text: str, marked: list[str]) -> None:
+    pasted = PastedMemberList(text)
+    assert [person.name for row in pasted.rows for person in pasted.parse_row(row) if person.doubts] == marked
+
+
+async def test_preview_says_how_a_value_after_the_role_becomes_a_region(world: World) -> None:
+    ana, *_ = await create_group(world)
+    row = "Fay, government, member, Afrique"
+    assert "heading row" in (await ana.send(f"/member import {row}")).text
+    assert "heading row" not in (await ana.send("/member import Fay, Reef, member, government")).text
+    await ana.send(f"/member import Name, Stakeholder group, Role, Region | {row}")
+    await ana.click("Save")
+    assert (await read_memberships(world))["Fay"].region == "Afrique"

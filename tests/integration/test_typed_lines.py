@@ -319,12 +319,12 @@ async def test_line_suggested_instead_of_a_form_can_be_sent_unchanged(world: Wor
 
 async def test_an_inexact_line_is_confirmed_with_one_button_where_there_are_no_forms(world: World) -> None:
     ana, *_ = await create_group(world, members=MEMBERS)
-    prompt = await ana.send("/poll Adopt the plan friday", expect="prompt")
+    prompt = await ana.send("/poll Adopt the plan? friday", expect="prompt")
     assert (prompt.error_code, prompt.posts) == (ErrorCode.INCOMPLETE, [])
     assert prompt.text == (
-        'Do you want to run this command? /poll open closes:friday question:"Adopt the plan"\n[1] Confirm'
+        'Do you want to run this command? /poll open closes:friday question:"Adopt the plan?"\n[1] Confirm'
     )
-    assert (await ana.click("Confirm")).get_post().startswith("P-1  Adopt the plan\n")
+    assert (await ana.click("Confirm")).get_post().startswith("P-1  Adopt the plan?\n")
 
 
 async def test_an_incomplete_line_cannot_be_confirmed(world: World) -> None:

@@ -152,11 +152,13 @@ async def test_chat_asks_about_unknown_columns_five_at_a_time(site: Site) -> Non
     first = await submit(await ana.open_form("/member import"), {"list": table})
     answers = ("stakeholder", "stakeholder", "ignore", "ignore", "ignore")
     second = await submit(first, {field.name: answer for field, answer in zip(first.fields, answers, strict=True)})
-    body, floor, pasted, *_ = second.fields
-    assert body.error, "two columns were given the same meaning"
+    sector, body, floor, pasted, *_ = second.fields
+    assert all((sector.error, body.error)), "two columns were given the same meaning"
     assert pasted.value == table
 
-    preview = await ana.submit_form(second, **{body.name: "affiliation", floor.name: "ignore"})
+    preview = await ana.submit_form(
+        second, **{sector.name: "stakeholder", body.name: "affiliation", floor.name: "ignore"}
+    )
     assert "Government: Kaja (Pano)" in preview.text
     assert "Columns ignored: Phone, Phone" in preview.text
     await ana.click("Save")

@@ -140,6 +140,7 @@ def render_import_preview(
     doubtful: Sequence[ImportEntry],
     *,
     voters_to_check: Sequence[ImportEntry],
+    possible_regions: Sequence[str],
     note: str | None,
     as_table: bool,
     is_forming: bool,
@@ -157,6 +158,7 @@ def render_import_preview(
         left_out: The people whom it marks as inactive.
         doubtful: The entries with a value that could not be used.
         voters_to_check: The entries that give a vote, and have a value that was taken for an organisation.
+        possible_regions: The values after a role that were taken for organisations.
         note: The personal line for the invitations.
         as_table: Whether to show every row in a table, for which only a web page has room.
         is_forming: Whether the group is still being set up.
@@ -167,6 +169,12 @@ def render_import_preview(
     blocks += render_import_warnings(doubtful, errors, is_complete=as_table)
     if voters_to_check:
         blocks.append(_render_assumed_affiliations(voters_to_check))
+    if possible_regions:
+        advice = Text(
+            "To make “{value}” a region, begin the list with a heading row, and call that column “Region”.",
+            value=possible_regions[0],
+        )
+        blocks.append(Paragraph(advice))
     if invited:
         blocks.append(_render_table(invited) if as_table else Paragraph(join_lines(*_group_by_stakeholder(invited))))
     if pasted.is_table and invited and not as_table:
