@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 from urllib.parse import urldefrag, urljoin
 
+import pytest
+
 from adapters.web.routes.guides import (
     API_GUIDE_URL_PATH,
     HANDOVER_GUIDE_URL_PATH,
     SERVER_SETUP_GUIDE_URL_PATH,
 )
-from adapters.web.views.guides import DOCS_DIR, get_table_of_contents, index_files
+from adapters.web.views.guides import DOCS_DIR, get_table_of_contents, index_files, search_guides
 from tests.support.scenarios.email_updates import EmailUpdatesGroup
 from tests.support.scenarios.web_sessions import request_link, sign_in
 from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
@@ -102,3 +104,16 @@ async def test_search_finds_sections_and_escapes_the_query(site: Site) -> None:
     page = await visitor.get("/help/search?q=%22%3E%3Cscript%3E(")
     assert "No guide matches your search" in page.visible_text
     assert "<script" not in page.text.partition("</head>")[2]
+
+
+@pytest.mark.parametrize(
+    ("query", "anchor"),
+    [
+        ("anonymous", "hold-an-anonymous-vote"),
+        ("co-chair", "appoint-a-facilitator-or-coordinator"),
+        ("delete", "close-or-delete-a-group"),
+        ("absence", "record-an-absence"),
+    ],
+)
+def test_everyday_word_finds_its_answer_first(query: str, anchor: str) -> None:
+    assert search_guides(query)[0].section.url.endswith(f"#{anchor}")
