@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import datetime
+from typing import Final
 
 from bot.domain.members import Role
 from bot.i18n import LazyText, Plural, ShortDay, StakeholderName, Text, TextArg
+
+FACILITATOR_DUTIES: Final = Text("A facilitator opens polls and answers objections.")
 
 
 def format_role(role: Role) -> Text:

@@ -75,6 +75,8 @@ class HtmlRenderer:
     """Returns the button or label that replaces text to be typed in a chat, or None to show it as code."""
     offers_to_keep_session: bool = False
     """Whether its forms sign in, and therefore have the box **Keep me signed in**."""
+    keep_session_label: LazyText | None = None
+    """That box's label on a page whose other forms do not sign in."""
 
     @property
     def markup(self) -> PageMarkup:

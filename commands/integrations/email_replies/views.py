@@ -8,7 +8,7 @@ from functools import partial
 from itertools import islice
 from typing import Final, NamedTuple
 
-from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, Part, Quote, to_blocks
+from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Part, Quote, to_blocks
 from bot.contracts.interactions import Reply
 from bot.domain.members import GroupProfile
 from bot.errors import ErrorCode
@@ -42,7 +42,7 @@ BALLOT_NEEDS_WEB_PAGE_NOTICE: Final = Text(
     "You cannot vote by email, because this ballot needs more than a one-line reply."
 )
 _NOTHING_RECORDED_NOTICE: Final = Text("No vote or objection has been recorded.")
-_INBOX_BUTTON: Final = ButtonRow((button_for(Text("Open my inbox"), ShowInbox),))
+_INBOX_BUTTON: Final = ButtonRow((button_for(Text("Open my inbox"), ShowInbox, style=ButtonStyle.PRIMARY),))
 _WORD: Final = re.compile(r"[\u2e80-\u9fff]{1,2}|[^\s\u2e80-\u9fff]{1,40}")
 _NAMED_LINK: Final = re.compile(r"\[([^\[\]]*)\]\(([^\s()]*)\)")
 _MAX_EXCERPT_WORDS: Final = 100
@@ -304,7 +304,8 @@ def render_email_revoked() -> Reply:
 def render_unsubscribed(blocks: Sequence[Block]) -> Reply:
     """Render the response to an unsubscribe request, from the paragraphs of that command's reply."""
     paragraphs = [block for block in blocks if isinstance(block, Paragraph)]
-    return Reply.from_parts(Heading(Text("Unsubscribed")), paragraphs, _INBOX_BUTTON)
+    inbox = button_for(Text("Open my inbox"), ShowInbox)
+    return Reply.from_parts(Heading(Text("Unsubscribed")), paragraphs, ButtonRow((inbox,)))
 
 
 def render_leaked_email_warning() -> Reply:
