@@ -355,6 +355,12 @@ def format_short_weekday(day: date, language: str) -> str:
     return _format_date(day, "E", language)
 
 
+def format_days_alike(days: Sequence[date], language: str) -> list[str]:
+    """Format one or more days in the same way: "8 Dec", or "8 Dec 2026" if they span a year."""
+    needs_year = (max(days) - min(days)).days >= 365
+    return [_format_date(day, "yMMMd" if needs_year else "MMMd", language) for day in days]
+
+
 def format_short_month_day(day: date, language: str) -> str:
     """Format a date with an abbreviated month, and without its weekday or year: "8 Dec"."""
     return _format_date(day, "MMMd", language)

@@ -11,7 +11,7 @@ from sqlmodel import col, select
 from bot.addresses import AccountRef
 from bot.domain.members import JoinMethod
 from bot.domain.polls.methods import VotingMethod
-from bot.ids import ParticipantNumber
+from bot.ids import ParticipantNumber, PersonId
 from storage.audit import AuditEntry
 from storage.db.database import Database, translate_driver_errors
 from storage.db.errors import StorageError, StorageErrorKind
@@ -54,6 +54,12 @@ def get_invitee_names(session: Session) -> dict[AccountRef, str]:
         Account.person_id == Person.id, col(Person.id).in_(invited)
     )
     return {account: name for account, name in session.exec(query.order_by(Person.name)) if account.is_email_account}
+
+
+def get_names_without_account(session: Session) -> dict[PersonId, str]:
+    """Return the name of everybody who has neither a chat account nor an email address."""
+    query = select(Person).where(col(Person.id).not_in(select(Account.person_id)))
+    return {person.id: person.name for person in session.exec(query)}
 
 
 def list_audit_kinds(session: Session, group_id: int, actor: ParticipantNumber, since: datetime) -> list[str]:

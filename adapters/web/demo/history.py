@@ -45,7 +45,7 @@ FULL_NAMES: Final = {
         *("Kwabena Mensah", "Sam Whitlock", "Hana Ito", "Lin Zhao"),
     )
 }
-"""The members, by the user name that they have in the chat. One more, Zawadi Mushi, has no account."""
+"""The members, by the user name that they have in the chat. One more, Zawadi Mushi, is not in the chat."""
 EMAIL_MEMBERS: Final = ("Farid", "Ivo", "Tomas")
 """The members who receive email instead of direct messages."""
 _SCRIPT_PATH: Final = Path(__file__).with_name("history.txt")

@@ -11,6 +11,7 @@ from bot.domain.schemas import PAGE_SIZE
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.browser import Browser
 from tests.support.web.journey import open_journey
+from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.screen_size import check_screen_size
 from tests.support.web.site import Site, WebClient, WebPage
 from tests.support.web.site_snapshot import cached_site_setup
@@ -157,3 +158,14 @@ async def test_dialogs_choose_assignees_and_preview_a_list(site: Site, amina: We
         await journey.press("Preview")
         await check_screen_size(journey.page, 75, 4)
         await expect(journey.sheet.get_by_role("row")).to_have_count(3)
+
+
+async def test_only_assignees_see_a_due_day_in_their_own_time_zone(site: Site) -> None:
+    ana = await create_web_group(site)
+    ben = site.world.get_actor("ben")
+    await ben.send("/join government")
+    await ana.send('/action add "Map the towers" @ben friday')
+    for name in ("ana", "ben"):
+        await site.world.get_actor(name).send("/settings zone:Tokyo")
+        page = await (await sign_in_as(site, name)).get("/harmattan/A-1")
+        assert ("In your time zone" in page.visible_text) is (name == "ben")

@@ -46,7 +46,7 @@ NOT_APPLICABLE = {
 
 def classify_ending(page: WebPage) -> str:
     if page.toast and page.status == 200:
-        return "toast" if len(page.toast.split()) <= 5 or "will be reminded by" in page.toast else "long toast"
+        return "toast" if len(page.toast.split()) <= 5 or "will be reminded" in page.toast else "long toast"
     if 'id="sheet"' in page.text and page.status < 500:
         return "secret" if page.status == 200 and "data-copied-text" in page.text else "sheet"
     return "farewell" if page.status == 200 else "failure"

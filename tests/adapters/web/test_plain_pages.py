@@ -104,7 +104,7 @@ async def test_those_who_need_only_confirm_are_listed_apart(site: Site) -> None:
 
     text = (await client.click("Send reminder", await client.get("/~1/P-1"))).visible_text
 
-    assert "will be reminded by" in text
+    assert "will be reminded" in text
     assert "2 have not responded Reminder requested" in text
     assert "Civil society cleo" in text
     assert "1 needs to confirm their vote Government ben" in text

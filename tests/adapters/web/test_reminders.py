@@ -84,7 +84,7 @@ async def test_facilitator_gives_a_reason_for_stopping_a_reminder(site: Site, an
 async def test_toast_says_when_voters_are_reminded(site: Site, ana: WebClient) -> None:
     await site.world.get_actor("ana").send('/poll open "Adopt?"')
     page = await ana.click("Send reminder", await ana.get("/harmattan/P-1"))
-    assert re.fullmatch(r"Those who have not responded will be reminded by .*\d:02.*\.", page.toast)
+    assert page.toast == "Those who have not responded will be reminded."
 
 
 async def test_audience_is_a_menu_in_a_large_group(site: Site, ana: WebClient) -> None:

@@ -214,10 +214,7 @@ async def test_a_nominee_is_asked_at_once_and_reminded_until_they_answer(tea: Ch
     await tea.invite("ana", "eve")
     await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
     for name in ("cleo", "eve"):
-        assert (
-            f"{name} will be notified by Tue 1 Dec, 10:02."
-            in (await tea.send("ben", f"/election nominate @{name}")).text
-        )
+        assert f"{name} will be notified." in (await tea.send("ben", f"/election nominate @{name}")).text
     await advance_to(tea, 7)
     await tea.send("cleo", "/election withdraw P-1")
     await advance_to(tea, 14)

@@ -191,9 +191,7 @@ async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
         in (await dan.send('/decision appeal D-1 "No"', expect="refusal")).text
     )
     response = await dan.send('/decision challenge D-1 "Page 4 names no money"')
-    assert response.text == (
-        "Challenge submitted. Response due by Tue 5 Jan 2027, 09:00. ana will be notified by Tue 29 Dec, 09:02."
-    )
+    assert response.text == ("Challenge submitted. Response due by Tue 5 Jan 2027, 09:00. ana will be notified.")
     assert (
         "ana is responsible for responding to this challenge."
         in (await ben.send('/decision respond D-1 "Yes"', expect="refusal")).text
@@ -230,7 +228,7 @@ async def test_response_to_a_challenge_can_change_the_outcome(world: World) -> N
     assert "Consensus (challenged)." in (await ana.send("/digest show")).text
     response = await ana.send('/decision respond D-1 "Right" designation:"strong support" effect:adopted')
     new_outcome = "Adopted (Strong support but significant opposition)"
-    assert response.text.startswith(f"Outcome changed: {new_outcome}. dan will be notified by")
+    assert response.text.startswith(f"Outcome changed: {new_outcome}. dan will be notified.")
     assert f"{new_outcome}. The outcome was changed after a challenge." in read_poll_card(world)
     assert "Right" in (await world.get_actor("eve").send("/poll P-1")).text
     assert "ana has changed the outcome.\n  Right" in (await dan.send_dm("/inbox")).text

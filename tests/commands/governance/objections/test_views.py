@@ -67,8 +67,7 @@ async def test_each_objection_command_has_the_expected_reply(world: World) -> No
     assert f"chloé has maintained their objection. “{REASON}”" in response.get_post()
     response = await ben.send('/object O-1 overrule "Page 4 has the prices."')
     assert response.text == (
-        f"Objection overruled: “{REASON}” Saved: “Page 4 has the prices.” "
-        "chloé will be notified by Tue 1 Dec, 09:02.\n[1] Undo"
+        f"Objection overruled: “{REASON}” Saved: “Page 4 has the prices.” chloé will be notified.\n[1] Undo"
     )
     assert "Blocked" not in response.get_post()
     assert "Overruled by ben: Page 4 has the prices." in (await dan.send("/object O-1")).text
