@@ -256,7 +256,13 @@ def format_coordinator_names(coordinators: Sequence[Member]) -> TextArg:
 def make_change_request_item(member: Member) -> InboxItem:
     """Build the coordinators' inbox item for a member's request to vote or to change stakeholder group."""
     request = Text("{name} has asked to become a voting member", name=member.name)
-    if member.has_requested_move:
+    if member.has_requested_move and member.requested_role:
+        request = Text(
+            "{name} has asked to become a voting member of this stakeholder group: {stakeholder}",
+            name=member.name,
+            stakeholder=StakeholderName(member.requested_stakeholder),
+        )
+    elif member.has_requested_move:
         request = Text(
             "{name} has asked to move to another stakeholder group: {stakeholder}",
             name=member.name,

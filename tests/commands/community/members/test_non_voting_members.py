@@ -10,6 +10,7 @@ from commands.polls.selectors.quorum import count_quorum_base
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.polls import voter_rolls
+from storage.rotation import turns
 from tests.support.harness import World
 
 
@@ -34,6 +35,7 @@ async def count_voters(world: World) -> int:
     return await world.read_db(lambda tx: voter_rolls.count_eligible_voters(tx, 1).total())
 
 
+@pytest.mark.postgres
 async def test_everyday_acts_give_no_vote(world: World) -> None:
     await start(world)
     ana, zed, xia = world.get_actors("ana", "zed", "xia")
@@ -103,12 +105,14 @@ async def test_no_act_overrules_a_coordinator(world: World, line: str) -> None:
     assert await count_voters(world) == 2
 
 
+@pytest.mark.postgres
 async def test_vote_waits_for_approval(world: World) -> None:
     await start(world)
     ana, zed = world.get_actors("ana", "zed")
     await ana.send("/group settings joining:approved")
     await zed.send("/join government")
     assert await count_voters(world) == 2
+    assert "zed has asked to become a voting member" in (await ana.send("/inbox")).text
     await ana.send("/member approve @zed")
     assert await count_voters(world) == 3
 
@@ -160,6 +164,20 @@ async def test_voters_take_turns_where_nobody_represents_anybody(world: World) -
     assert "· zed" in (await ana.send("/rotation show")).text
 
 
+async def test_accepted_turn_stays_when_others_choose_stakeholder_groups(world: World) -> None:
+    ana, zed = world.get_actors("ana", "zed")
+    await ana.send("/group create Tea")
+    await zed.send('/consensus "Meet monthly?"')
+    await ana.send('/rotation create facilitator "every monday"')
+    await ana.send("/rotation leave")
+    await zed.send("/rotation accept T-1")
+    await ana.send("/join government")
+    await ana.send("/member add @ben private sector")
+    await world.advance(days=1)
+    holders = await world.read_db(lambda tx: turns.list_for_rotation(tx, 1)[0].holder_numbers)
+    assert holders == [(await read_member(world, "zed")).participant_number]
+
+
 async def test_rotation_names_those_without_a_vote(world: World) -> None:
     await start(world)
     ana = world.get_actor("ana")
@@ -167,6 +185,7 @@ async def test_rotation_names_those_without_a_vote(world: World) -> None:
     assert "zed has no vote" in (await ana.send("/rotation show section:order")).text
 
 
+@pytest.mark.postgres
 async def test_opting_out_outlasts_choosing_a_stakeholder_group(world: World) -> None:
     await start(world)
     ana, zed = world.get_actors("ana", "zed")
