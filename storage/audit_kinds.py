@@ -238,6 +238,7 @@ class RotationAudit(AuditKind):
     ENDED = "rotation.ended"
     RESUMED = "rotation.resumed"
     RESCHEDULED = "rotation.rescheduled"
+    COINCIDED = "rotation.coincided"
 
 
 class SyncAudit(AuditKind):

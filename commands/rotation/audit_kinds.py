@@ -46,6 +46,7 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
     RotationAudit.RESCHEDULED: OrdinaryAct(
         Text("Rotation adjusted to the meetings"), visibility=AuditVisibility.PUBLIC
     ),
+    RotationAudit.COINCIDED: OrdinaryAct(Text("Two rotations coincide"), visibility=AuditVisibility.PUBLIC),
     TurnAudit.ASSIGNED: OrdinaryAct(Text("Rotation turn assigned"), visibility=AuditVisibility.PUBLIC),
     TurnAudit.ACCEPTED: OrdinaryAct(Text("Rotation turn accepted"), visibility=AuditVisibility.PUBLIC),
     TurnAudit.DECLINED: OrdinaryAct(Text("Rotation turn declined"), visibility=AuditVisibility.PUBLIC),

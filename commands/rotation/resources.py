@@ -102,6 +102,8 @@ def _to_schema(
         and turn.ends_at >= ctx.visible_since
     ]
     counts = state.turn_counts
+    unfinished = [turn for turn in turns.list_for_group(ctx.tx, ctx.group.id) if turn.is_unfinished]
+    warning = plans.explain_double_roles(ctx, rotation, unfinished)
     reason = plans.get_override_reason(ctx.tx, selected) if selected and not ctx.sees_only_public_content else ""
     return schemas.Rotation(
         id=rotation.short_id,
@@ -109,7 +111,7 @@ def _to_schema(
         has_ended=rotation.has_ended,
         series=make_series_details(rotation.series),
         follows_meetings=rotation.follows_meetings,
-        has_chosen_order=rotation.has_chosen_order,
+        has_chosen_order=bool(rotation.chosen_order),
         own_next_turn_at=next_turn.starts_at if next_turn and not next_turn.is_later else None,
         own_next_turn_label=ctx.localize(labels.format_next_turn(next_turn, ctx.group.timezone)) if next_turn else None,
         recurrence_label=ctx.localize(plans.describe_schedule(ctx, rotation)),
@@ -125,6 +127,8 @@ def _to_schema(
             if ref.id in counts
         ],
         turn_count_without_stakeholder_group=counts.get(None),
+        double_role_warning=ctx.localize(warning.text) if warning else None,
+        double_role_actions=list_allowed_actions(ctx, warning.buttons) if warning else [],
         actions=list_allowed_actions(ctx, _list_rotation_buttons(ctx, rotation)),
     )
 

@@ -94,7 +94,7 @@ class Rotation(Schema):
     follows_meetings: bool
     """Whether a turn starts with each meeting. The series then only says on which days meetings count."""
     has_chosen_order: bool
-    """Whether named people serve in the order of a coordinator's list, instead of the balanced order."""
+    """Whether people or stakeholder groups serve in the order of a coordinator's list."""
     own_next_turn_at: AwareDatetime | None
     """When the caller's next turn is planned to start, which may be after all of `turns`, or an estimate."""
     own_next_turn_label: str | None
@@ -110,6 +110,10 @@ class Rotation(Schema):
     """Empty while fewer than two stakeholder groups have participants."""
     turn_count_without_stakeholder_group: int | None
     """The turns of the members without a stakeholder group, if they count as one more group."""
+    double_role_warning: str | None
+    """Who has a turn in another rotation at the same time, if anybody."""
+    double_role_actions: list[Action]
+    """What the caller can do about that."""
     actions: list[Action]
 
 

@@ -39,6 +39,7 @@ from storage.services.group_export import import_group
 from storage.services.migrate import make_alembic_config, migrate_database
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor
+from tests.support.scenarios.rotations import list_turn_holders
 from tests.support.scenarios.web_sessions import NEEDS_SESSION, sign_in
 from tests.support.web.site import WebPage, open_site
 
@@ -185,7 +186,10 @@ async def test_work_that_began_in_0_5_0_continues(empty_database_url: str) -> No
         browser = site.make_client()
         assert (await browser.click("Yes", await browser.get(sent["poll_link"]))).toast
 
+        running_and_offered = (await list_turn_holders(site.world))[:2]
         assert "Scribe" in "\n".join((await site.world.advance(days=2)).channel_posts)
+        await ana.send("/rotation edit R-1 announce:no")  # This replans.
+        assert (await list_turn_holders(site.world))[:2] == running_and_offered
         await assert_verified(site.world)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from bot.blocks import Button
+from bot.blocks import Block, Button
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
@@ -17,7 +17,7 @@ from commands.rotation.commands import OverrideTurn, RotationSection, ShowRotati
 from commands.rotation.domain.confirmation import TurnOfferKind, find_turn_offer_kind
 from commands.rotation.domain.plan import RotationState
 from commands.rotation.selectors import plans
-from commands.rotation.views import labels, overview
+from commands.rotation.views import double_roles, labels, overview
 from storage.rotation import rotations
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
@@ -46,6 +46,13 @@ def show_rotation(ctx: Context, command: ShowRotation) -> Reply:
     states = plans.load_active_states(ctx)
     next_turns = plans.find_own_next_turns(ctx, states)
     shown = [state for state in states if state.rotation in active] or plans.load_states(ctx, ctx.group, active)
+    unfinished = [turn for state in states for turn in state.turns if turn.is_unfinished]
+
+    def render_double_roles(rotation: Rotation) -> tuple[Block, ...]:
+        # Among several rotations, only the newer of two has the warning.
+        compared = [turn for turn in unfinished if target or turn.rotation.number <= rotation.number]
+        return double_roles.render_warning(plans.explain_double_roles(ctx, rotation, compared))
+
     return Reply.from_parts(
         overview.render_rotation(
             state,
@@ -53,6 +60,7 @@ def show_rotation(ctx: Context, command: ShowRotation) -> Reply:
             _list_buttons(ctx, state),
             plans.describe_schedule(ctx, state.rotation),
             plans.explain_vacancies(ctx, state) or ([] if ctx.is_outsider else overview.list_undeclared(state)),
+            warning=render_double_roles(state.rotation),
             next_turn=next_turns.get(state.rotation.key),
             shows_answers=not ctx.is_outsider,
         )

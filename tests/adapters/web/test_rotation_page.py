@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
+from storage.rotation import rotations
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.browser import Browser
 from tests.support.web.journey import open_journey, with_and_without_scripts
@@ -109,3 +110,22 @@ async def test_observer_is_named_in_the_preview_and_can_be_assigned(
         await journey.page.get_by_label("Who?").select_option(label="finn")
         await journey.press("Save")
     assert "Decline" in await fetch_page_as(site.world.get_actor("finn"), PATH)
+
+
+async def test_ticked_stakeholder_groups_have_no_order(site: Site, ana: WebClient) -> None:
+    form = await ana.get("/harmattan/ask/rotation.create")
+    fields = {"f-role": "host", "f-every": "every monday", "f-pool": "government"}
+    await ana.click("Start rotation", form, expect="success", **fields)
+    form = await ana.click("Edit rotation", await ana.get("/harmattan/R-1"))
+    await ana.click("Save", form, expect="success", **{"f-pool": "government"})
+    stored = await site.world.read_db(lambda tx: rotations.list_with_pools(tx, 1))
+    assert [(len(row.stakeholder_group_ids), row.stakeholder_order) for row in stored] == [(1, ())] * 2
+
+
+async def test_coinciding_list_is_shifted_on_its_page(site: Site, ana: WebClient, browser: Browser) -> None:
+    for role in ("host", "guide"):
+        await site.world.get_actor("ana").send(f'/rotation create role:{role} every:"every monday" pool:"@ben, @ana"')
+    async with open_journey(browser, ana, "/harmattan/R-3", scripts=False, width=375) as journey:
+        await journey.press("Start one place later")
+        await expect(journey.toast).to_contain_text("Undo")
+        await expect(journey.page.locator("main")).not_to_contain_text("coincides")

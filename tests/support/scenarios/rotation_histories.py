@@ -175,7 +175,7 @@ class History:
         result = await actor.send(line, expect="any")
         if result.ok:
             await self.record(f"{name}: {line}", result, act, name, *turn_ids)
-            if act is not Act.CREATE and "[Undo]" in result.text and self.random.random() < 0.3:
+            if act is not Act.CREATE and "] Undo" in result.text and self.random.random() < 0.3:
                 undone = await actor.click("Undo", expect="any")
                 if undone.ok:
                     await self.record(f"{name} clicks Undo", undone, Act.UNDO, name, *turn_ids)
