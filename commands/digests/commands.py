@@ -1,5 +1,6 @@
 """Command declarations for digests."""
 
+from datetime import datetime
 from enum import StrEnum
 from typing import Annotated
 
@@ -7,7 +8,16 @@ from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Frequency
 from bot.errors import ParseError
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Permission
-from bot.framework.params import BoolParam, ChoiceParam, Cleared, CustomParam, IntParam, PickerOption, ValueSyntax
+from bot.framework.params import (
+    BoolParam,
+    ChoiceParam,
+    Cleared,
+    CustomParam,
+    DateTimeParam,
+    IntParam,
+    PickerOption,
+    ValueSyntax,
+)
 from bot.framework.series import BREAK_PARAM, REMOVED_BREAK_PARAM
 from bot.i18n import Code, Text, join_or
 
@@ -133,6 +143,9 @@ class ShowDigest(Command):
         bool,
         BoolParam(description=Text("whether to show each stakeholder group’s votes"), is_keyword_only=True),
     ] = False
+    since: Annotated[
+        datetime | None, DateTimeParam(description=Text("the start of the period"), is_past=True, hidden=True)
+    ] = None
 
 
 class SubscribeToDigest(Command):

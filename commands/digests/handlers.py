@@ -97,7 +97,7 @@ def _confirm_schedule(ctx: Context, schedule: DigestSchedule) -> Reply:
 def show_digest(ctx: Context, command: ShowDigest) -> Reply:
     """Show the caller's digest as it stands now."""
     schedule = schedules.get_personal_schedule(ctx.tx, ctx.group.id)
-    reader = make_caller_context(ctx, schedule)
+    reader = make_caller_context(ctx, schedule, command.since)
     page = command.page if command.full or command.page else None
     content = collect_digest(reader, ctx.now, is_full=page is not None)
     digest = render_digest(reader, content, schedule, ctx.request.channel.without_thread, full_page=page)

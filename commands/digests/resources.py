@@ -42,7 +42,7 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
         CommandError: The issue is not in the archive.
     """
     schedule = get_personal_schedule(ctx.tx, ctx.group.id)
-    reader = make_caller_context(ctx, schedule)
+    reader = make_caller_context(ctx, schedule, filters.since)
     if filters.issue is None:
         content = collect_digest(reader, ctx.now, is_full=True)
     elif (issue := schedules.list_issues_by_number(ctx.tx, schedule).get(filters.issue)) is None:

@@ -31,6 +31,8 @@ class DigestFilters(Schema):
 
     issue: FilterNumber | None = None
     """The number of an issue in the archive. By default, the digest as it stands now."""
+    since: AwareDatetime | None = None
+    """An earlier start for the digest as it stands now, up to about a year ago."""
 
 
 class DigestVotes(Schema):

@@ -14,7 +14,7 @@ SUMMARY_HOOKS: Final = (
         {
             SummarySection.DECIDED: digests.list_decided_polls,
             SummarySection.UNDECIDED: digests.list_undecided_polls,
-            SummarySection.RECORDS: digests.list_open_records,
+            SummarySection.RECORDS: digests.list_pending_records,
             SummarySection.ANSWERS: digests.list_latest_answers,
             SummarySection.OPEN: digests.list_open_poll_summary_items,
             SummarySection.OVERVIEW_POLLS: overview.list_open_polls,

@@ -56,3 +56,23 @@ async def test_subscriber_gets_one_email_that_links_to_the_issue(site: Site, ami
     assert "Issued" in page.visible_text
     assert "Book the room" in page.visible_text
     assert "Book the room" not in (await site.make_client().get(path)).visible_text
+
+
+async def test_link_of_a_digest_without_an_issue_keeps_its_period(site: Site, amina: WebClient) -> None:
+    await site.world.get_actor("ana").send("/digest show")
+    (query,) = re.findall(r"/digest(\?since=\d+)#", repr(site.world.last_response))
+    await site.world.advance(days=9)
+
+    assert "Adopt" not in (await amina.get("/harmattan/digest")).visible_text
+    assert "Adopt" in (await amina.get(f"/harmattan/digest{query}")).visible_text
+
+
+async def test_issue_keeps_a_record_that_has_since_become_final(site: Site, amina: WebClient) -> None:
+    await site.world.advance(days=1)
+    await site.world.get_actor("ana").send('/agreed "Rent the hall" present:all')
+    await site.world.advance(days=8)
+
+    text = (await amina.get("/harmattan/digest?issue=1")).visible_text
+
+    assert "1 decision recorded" in text
+    assert "Rent the hall" in text
