@@ -101,6 +101,7 @@ def make_inbox_item(poll: Poll, result: PollResult, chooser: Participant | None)
         version=get_chosen_slot(poll),
         due_at=event.starts_at,
         policy=get_event_policy(poll),
+        is_optional=True,
         sender_number=chooser.number if chooser else None,
         calendar_event=event,
     )
@@ -108,7 +109,7 @@ def make_inbox_item(poll: Poll, result: PollResult, chooser: Participant | None)
 
 def get_event_policy(poll: Poll) -> NotificationPolicy:
     """Return the policy of a chosen time. A changed time is sent at once, and mentions people."""
-    return replace(policies.MOVED_MEETING, rank=Rank.NOTICE) if poll.event_revision > 1 else policies.CHOSEN_TIME
+    return replace(policies.MOVED_MEETING, rank=Rank.MEETING) if poll.event_revision > 1 else policies.CHOSEN_TIME
 
 
 def render_calendar_file(poll: Poll, group: GroupProfile, url: str | None) -> Reply:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from bot.blocks import Divider
 from bot.contracts.interactions import UserLocale
-from bot.framework.inbox import format_subject
+from bot.framework.inbox import NotificationPolicy, format_subject
 from bot.rendering.button_limit import fit_buttons
 from bot.rendering.formatter import format_plain_text
 from commands.common.delivery import policies
@@ -33,6 +34,14 @@ def test_subject_names_the_most_important_item_without_its_time() -> None:
         "Overdue: Book the room in Nairobi",
         "Can you facilitate from Mon 7 Dec?",
     ]
+
+
+@pytest.mark.parametrize("policy", [policies.PROPOSAL, policies.POLL, policies.TIME_POLL])
+def test_subject_names_any_request_to_vote_before_a_chosen_time(policy: NotificationPolicy) -> None:
+    meeting = replace(TURN, policy=policies.CHOSEN_TIME, is_optional=True)
+    result = replace(ACTION, policy=policies.RESULT)
+    subject = format_subject([result, meeting, replace(POLL, policy=policy)], START)
+    assert format_plain_text(subject, UserLocale(now=START)).startswith("Vote by")
 
 
 def test_finished_message_does_not_claim_that_the_inbox_is_empty() -> None:
