@@ -50,7 +50,7 @@ class ResultReason(StrEnum):
     MOST_POINTS = "most_points"
     """`option_totals` lists the options with their points, winner first."""
     WON_BY_RANKING = "won_by_ranking"
-    """`option_totals` lists the options in order, of which the first `winner_count` are elected."""
+    """`option_totals` lists the `winner_count` elected options, and then any that the method ranks below them."""
     MEETING_TIME_SUGGESTED = "meeting_time_suggested"
     """`option_totals` holds the suggested or chosen slot and how many can attend. It is empty if nobody can."""
     NONE_APPROVED = "none_approved"

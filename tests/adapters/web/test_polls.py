@@ -312,7 +312,7 @@ async def test_objector_is_not_called_silent(site: Site) -> None:
     await cleo.send("/objection resolve O-1")
     await site.world.advance(days=7)
     text = await read_page()
-    assert "2 took part; 2 were notified and silent" in text
+    assert "0 agreed to this text; 2 otherwise took part; 2 were notified and silent" in text
     assert "Private sector 1 took part" in text
     assert text.count("Did not vote") == 1, "only civil society said nothing"
 

@@ -33,14 +33,19 @@ STV = f"{RANKED} rule:scottish-stv seats:2"
 
 # Each row has the poll's arguments, the votes of Ana, Ben, Cleo, Dan and Eve, and the expected result.
 OUTCOME_CASES = [
-    ("method:lazy-consensus", "", "Passed without objection. 1 took part; 4 were notified and silent."),
+    (
+        "method:lazy-consensus",
+        "",
+        "Passed without objection. 0 agreed; 1 otherwise took part; 4 were notified and silent.",
+    ),
     ("method:lazy-consensus", "agree", "Passed without objection. 1 agreed; 4 were notified and silent."),
     (CALL, "agree agree", "Passed. 2 agreed. There are no open objections."),
     (CALL, "abstain abstain", "No consensus."),
-    (RANKED, "1>2 2>1 3>2 2 1", "Nairobi. Next in the ranking: Geneva, Montevideo."),
+    (RANKED, "1>2 2>1 3>2 2 1", "Nairobi. Counted from ranked ballots."),
+    (f"{RANKED} rule:schulze", "2>3 2>3 1", "Nairobi. Next in the ranking: Montevideo, Geneva."),
     (RANKED, "1>2 2>1 abstain 2 1", "Tie. Geneva, Nairobi."),
     (f"{RANKED} rule:schulze", "1>2 2>1", "Tie. Geneva, Nairobi."),
-    (STV, "1 1>2 2 1>2 3", "Geneva and Nairobi. Next in the ranking: Montevideo."),
+    (STV, "1 1>2 2 1>2 3", "Geneva and Nairobi. Counted from ranked ballots."),
     (SCORED, "2=3 1=2 abstain", "Nairobi. 3 points. Geneva 2."),
     (SCORED, "2=3 1=3 abstain", "Tie. Geneva 3, Nairobi 3."),
     (HOUSES, "yes yes yes yes yes", "Passed. Yes: 5. No: 0."),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from itertools import takewhile
 
 from bot.domain.polls.choices import Ranking, format_option_key
 from bot.domain.polls.poll_rules import PollRules, TallyMethod
@@ -15,7 +16,7 @@ from commands.polls.tally.elections import (
     make_preference_profile,
 )
 from commands.polls.tally.methods import count_ballots
-from commands.polls.tally.outcomes import PairwiseMatrix, Tally, TransferRound
+from commands.polls.tally.outcomes import PairwiseMatrix, Tally
 from commands.polls.tally.pairwise import make_pairwise_matrix
 
 
@@ -28,7 +29,7 @@ class ElectionResult:
     tied_keys: tuple[str, ...] = ()
     """The options that tie for the remaining seats."""
     runner_up_keys: tuple[str, ...] = ()
-    """The options that were not elected, best first, if the method ranks them."""
+    """The options that follow the winners, best first, up to the first tie. A run-off ranks none."""
     tie_break: TieBreak | None = None
 
 
@@ -55,7 +56,11 @@ def count_election(
         result = _fill_seats(tally.ranking, rules)
     else:
         result = _read_tally(tally)
-    return replace(result, tie_break=_find_tie_break(tally, result.winner_keys))
+    return replace(
+        result,
+        runner_up_keys=_list_runners_up(tally, result.winner_keys),
+        tie_break=_find_tie_break(tally, result.winner_keys),
+    )
 
 
 def _find_tie_break(tally: Tally, winner_keys: Sequence[str]) -> TieBreak | None:
@@ -71,9 +76,8 @@ def _read_tally(tally: Tally) -> ElectionResult:
     winners = tuple(
         format_option_key(option) for option in tally.elected_and_tied_options if option not in tally.tied_options
     )
-    runners_up = tuple(option for option in map(format_option_key, _rank_options(tally)) if option not in winners)
     tied = tuple(map(format_option_key, tally.tied_options))
-    return ElectionResult(winners, tied, runners_up)
+    return ElectionResult(winners, tied)
 
 
 def _fill_seats(order: Sequence[Sequence[int]], rules: PollRules) -> ElectionResult:
@@ -90,12 +94,7 @@ def _fill_seats(order: Sequence[Sequence[int]], rules: PollRules) -> ElectionRes
             tied = [*tier]
             break
         winners += tier
-    runners_up = (option for tier in order for option in tier if option not in winners)
-    return ElectionResult(
-        tuple(map(format_option_key, winners)),
-        tuple(map(format_option_key, tied)),
-        tuple(map(format_option_key, runners_up)),
-    )
+    return ElectionResult(tuple(map(format_option_key, winners)), tuple(map(format_option_key, tied)))
 
 
 def list_pairwise_results(
@@ -127,19 +126,7 @@ def make_ballot_set(
     return BallotSet(tuple(options), ballots, seats, withdrawn)
 
 
-def _rank_options(tally: Tally) -> tuple[int, ...]:
-    """Rank all options, best first, or return nothing if the method gives no order.
-
-    In a count by rounds, an option that was excluded later ranks higher.
-    """
-    if tally.ranking:
-        return tuple(option for tier in tally.ranking for option in tier)
-    rounds = [round_ for round_ in tally.rounds if isinstance(round_, TransferRound)]
-    if not rounds:
-        return ()
-    excluded = [option for round_ in reversed(rounds) for option in round_.excluded_options]
-    votes = rounds[-1].votes_by_option
-    return (
-        *sorted((option for option in votes if option not in excluded), key=lambda option: -votes[option]),
-        *excluded,
-    )
+def _list_runners_up(tally: Tally, winner_keys: Sequence[str]) -> tuple[str, ...]:
+    tiers = ([*map(format_option_key, tier)] for tier in tally.ranking)
+    losing_tiers = (tier for tier in tiers if tier[0] not in winner_keys)
+    return tuple(key for (key,) in takewhile(lambda tier: len(tier) == 1, losing_tiers))

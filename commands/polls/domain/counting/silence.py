@@ -14,10 +14,14 @@ LAST_CALL_PERIOD: Final = timedelta(days=3)
 """The working time by which a poll is extended for stakeholder groups in which nobody has voted."""
 
 
+def list_rows_without_votes(rows: Iterable[ResultRow]) -> list[ResultRow]:
+    """List the rows of the stakeholder groups that have voters, but no counted vote."""
+    return [row for row in rows if any(row.stakeholder_names) and row.eligible_count and not row.voted_count]
+
+
 def list_silent_rows(rows: Iterable[ResultRow]) -> list[ResultRow]:
     """List the rows of the stakeholder groups that have voters, none of whom voted or was otherwise heard."""
-    groups = (row for row in rows if any(row.stakeholder_names) and row.eligible_count)
-    return [row for row in groups if not (row.voted_count or row.heard_count)]
+    return [row for row in list_rows_without_votes(rows) if not row.heard_count]
 
 
 def list_silent_groups(rows: Iterable[ResultRow]) -> tuple[str, ...]:
