@@ -80,7 +80,7 @@ def make_series(
             raise argument.make_error(NO_OCCURRENCE_TEXT)
     else:
         series = Series(_fill_in_day(recurrence, first_day, timezone), first_day)
-    series = replace(series, last_day=last_day)
+    series = replace(series, last_day=last_day, has_implied_day=recurrence.parsed_rule.takes_day_from_first_occurrence)
     _require_occurrence(argument, series, timezone, NO_OCCURRENCE_TEXT)
     return series
 
@@ -98,7 +98,7 @@ def edit_series(ctx: CommandContext[T], series: Series, edit: SeriesEdit, timezo
     if edit.every is not None:
         series = apply_series_phrase(ctx, series, edit.every, timezone, field="every")
     if edit.starts:
-        series = replace(series, first_day=_DayArgument(ctx, "starts", edit.starts).parse_day(edit.starts))
+        series = _move_first_day(series, _DayArgument(ctx, "starts", edit.starts).parse_day(edit.starts), timezone)
     if edit.until is CLEARED:
         series = replace(series, last_day=None)
     elif edit.until:
@@ -123,7 +123,7 @@ def apply_series_phrase(
     """
     argument = _DayArgument(ctx, field, str(phrase))
     if phrase.starts:
-        series = replace(series, first_day=argument.parse_day(phrase.starts))
+        series = _move_first_day(series, argument.parse_day(phrase.starts), timezone)
     if phrase.until:
         last_day = argument.parse_end(phrase, series.first_day if phrase.starts else None, timezone)
         argument.require_order(series.first_day, last_day)
@@ -134,6 +134,8 @@ def apply_series_phrase(
         new = replace(new, hours=old.hours, minute=old.minute, timezone=old.timezone)
     if new.takes_day_from_first_occurrence and new.freq is old.freq:
         new = replace(old, interval=new.interval, hours=new.hours, minute=new.minute, timezone=new.timezone)
+    else:
+        series = replace(series, has_implied_day=new.takes_day_from_first_occurrence)
     try:
         recurrence = _fill_in_day(Recurrence(new.serialize()), series.first_day, new.timezone or timezone)
         validate_rule(recurrence.parsed_rule)
@@ -265,6 +267,15 @@ def _start_now(recurrence: Recurrence, now: datetime, timezone: str) -> Series |
     series = Series(_fill_in_day(recurrence, local.date(), timezone), today)
     has_passed_today = local.date() > today and series.has_occurrence_on(today, timezone)
     return replace(series, first_day=today + timedelta(days=1)) if has_passed_today else series
+
+
+def _move_first_day(series: Series, day: date, timezone: str) -> Series:
+    """Give a series another first day. "Quarterly" then repeats on that day, but "every Monday" keeps its own."""
+    if not series.has_implied_day:
+        return replace(series, first_day=day)
+    rule = replace(series.recurrence.parsed_rule, weekdays=(), months=(), month_days=(), set_position=0)
+    recurrence = _fill_in_day(Recurrence(rule.serialize()), day, rule.timezone or timezone)
+    return replace(series, recurrence=recurrence, first_day=day)
 
 
 def _fill_in_day(recurrence: Recurrence, day: date, timezone: str) -> Recurrence:

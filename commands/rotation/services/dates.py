@@ -113,6 +113,16 @@ def move_to_timezone(ctx: Context, rotation: Rotation, old_timezone: str) -> Non
             turn.starts_at, turn.ends_at = period
 
 
+def end_turn_at_new_start(ctx: Context, rotation: Rotation) -> None:
+    """Shorten the running turn if the rotation now starts within it. Replanning alone might choose a later date."""
+    first = rotation.series.find_first(ctx.group.timezone)
+    if first is None or rotation.follows_meetings:
+        return
+    for turn in turns.list_running(ctx.tx, rotation.group_id):
+        if turn.rotation_id == rotation.id and ctx.now < first < turn.ends_at:
+            reschedule_turn(ctx, turn, TurnPeriod(turn.starts_at, first))
+
+
 def start_omitted_turn(ctx: Context, state: RotationState) -> None:
     """Start the rest of the current period after a break has ended early, unless a turn starts today anyway."""
     schedule = state.schedule
