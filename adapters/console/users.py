@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from adapters.console.gateway import CONSOLE_PLATFORM, CONSOLE_WORKSPACE
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button
+from bot.contracts.arguments import SELF_MENTION
 from bot.contracts.interactions import Form, PlatformInfo, PlatformUserGroup, Request, RequestSource, SystemActor
 from bot.contracts.member_sync import MemberStatus
 from bot.system import generate_key
@@ -51,8 +52,9 @@ def list_mentioned_names(text: str) -> list[str]:
 
 
 def parse_console_mentions(text: str) -> Mapping[str, AccountRef]:
-    """Map each `@name` in a text to its console account."""
-    return {f"@{name}": make_console_account(name) for name in list_mentioned_names(text)}
+    """Map each `@name` in a text to its console account. As in a real chat, `@me` remains a plain word."""
+    names = list_mentioned_names(text)
+    return {f"@{name}": make_console_account(name) for name in names if f"@{name.casefold()}" != SELF_MENTION}
 
 
 @dataclass(slots=True)

@@ -6,6 +6,8 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Final
 
+SELF_MENTION: Final = "@me"
+"""What people type to mention themselves."""
 LIST_SEPARATORS: Final = ",，、،|;；؛"
 """Characters that separate the items of a list, in all supported scripts."""
 _NEEDS_NO_QUOTES: Final = re.compile(rf"""(?!//|['‘])[^\s"“„”«»:：={LIST_SEPARATORS}\\]+""")

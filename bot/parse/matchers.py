@@ -9,7 +9,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from bot.contracts.arguments import LIST_SEPARATORS
+from bot.contracts.arguments import LIST_SEPARATORS, SELF_MENTION
 from bot.dates.durations import is_duration
 from bot.dates.predicates import (
     ARBITRARY_REFERENCE_TIME,
@@ -33,7 +33,7 @@ from bot.parse.lists import parse_list
 from bot.parse.tokenizer import SHORT_ID_PATTERN, Token, join_tokens_unquoted
 from bot.parse.values import is_clearing, parse_yes_no
 
-SELF_KEYWORDS: Final = make_keyword_set("me myself")
+SELF_KEYWORDS: Final = make_keyword_set("me myself") | {SELF_MENTION}
 MAX_WORDS_PER_VALUE: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
 NAME_SEPARATOR_PATTERN: Final = r"[,;，、،|\n]| (?:{and}|&) "
@@ -65,7 +65,7 @@ def is_mention(word: str) -> bool:
 
 def can_be_in_people_or_id_list(token: Token) -> bool:
     """Return whether a token can be part of an enumeration of people or ids, which may have any length."""
-    return is_short_id(token) or _is_person(token.raw) or _is_conjunction(token.raw)
+    return is_short_id(token) or is_person(token.raw) or _is_conjunction(token.raw)
 
 
 def get_max_words(*params: Param) -> int:
@@ -136,7 +136,8 @@ def _is_listed_value(param: Param, phrase: str) -> bool:
             return False
 
 
-def _is_person(word: str) -> bool:
+def is_person(word: str) -> bool:
+    """Return whether a word is a mention or "me"."""
     return is_mention(word) or word.rstrip(_TRAILING).casefold() in SELF_KEYWORDS
 
 
@@ -146,16 +147,16 @@ def _is_conjunction(word: str) -> bool:
 
 def match_people(words: Sequence[str]) -> str | None:
     """Match `@ben, @cleo and me`."""
-    if not (words and _is_person(words[0]) and _is_person(words[-1])):
+    if not (words and is_person(words[0]) and is_person(words[-1])):
         return None
     names = [word for word in words if not _is_conjunction(word)]
-    return ", ".join(name.rstrip(_TRAILING) for name in names) if all(map(_is_person, names)) else None
+    return ", ".join(name.rstrip(_TRAILING) for name in names) if all(map(is_person, names)) else None
 
 
 def _is_mixed_name_list(phrase: str) -> bool:
     """Return whether plain names continue a list of people, as in `me, Ana and Ben`."""
     names = [name.strip() for name in compile_localized_pattern(NAME_SEPARATOR_PATTERN).split(phrase)]
-    return _is_person(names[0]) and all(" " not in name and not is_date(name) for name in names if name)
+    return is_person(names[0]) and all(" " not in name and not is_date(name) for name in names if name)
 
 
 def _match_ids(kind: EntityParam, tokens: Sequence[Token]) -> str | None:

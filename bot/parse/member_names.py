@@ -1,4 +1,4 @@
-"""Error messages for a name that matches no member or several. Only chat platforms can suggest a mention."""
+"""The people whom a typed name means, and the errors for one that matches no member or several."""
 
 from __future__ import annotations
 
@@ -7,10 +7,31 @@ from typing import Any, Final
 
 from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, Text, TextArg
-from bot.ports.store import PersonMatch
+from bot.parse.matchers import SELF_KEYWORDS
+from bot.ports.store import PersonMatch, T
 from bot.rendering.phrases import join_commas
 
 _MAX_CANDIDATES: Final = 5
+
+
+def means_caller(ctx: CommandContext[T], text: str) -> bool:
+    """Return whether a name is "me" or `@me`.
+
+    Somebody may really be called Me, or Yo. A real mention of them, or their capitalised name, still means them.
+    """
+    if text.casefold() not in SELF_KEYWORDS or text in ctx.request.platform_info.mentions:
+        return False
+    return not (text.istitle() and ctx.group_or_none and ctx.tx.list_matching_people(ctx.group.id, text, None))
+
+
+def list_named_people(ctx: CommandContext[T], text: str, *, members_only: bool = True) -> Sequence[PersonMatch]:
+    """List the people whom a name, a mention or "me" can mean. `members_only` is as in `list_matching_people`."""
+    group_id = ctx.group.id if ctx.group_or_none else None
+    mention = ctx.request.platform_info.mentions.get(text)
+    if not means_caller(ctx, text):
+        return ctx.tx.list_matching_people(group_id, text, mention, members_only=members_only)
+    membership_id = ctx.membership.id if ctx.membership_or_none else None
+    return [PersonMatch(ctx.person.name, ctx.account, ctx.person.id, membership_id)]
 
 
 def format_ambiguous_name(ctx: CommandContext[Any], text: str, candidates: Sequence[PersonMatch]) -> LazyText:

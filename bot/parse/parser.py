@@ -31,7 +31,7 @@ from bot.framework.signature import (
 )
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.parse.binder import ArgumentBinding, bind_titles, bind_tokens
+from bot.parse.binder import ArgumentBinding, bind_parent_names, bind_titles, bind_tokens
 from bot.parse.command_finder import ROOT_COMMAND, CommandFinder, CommandMatch
 from bot.parse.languages import InputLanguageCache
 from bot.parse.tokenizer import (
@@ -82,6 +82,8 @@ class PreparedCommand(Generic[T]):
     """What the line means instead if its first quoted text is an entity's title: `vote "Lunch?" yes`."""
     text_reading: PreparedCommand[T] | None = None
     """What the line may mean instead if its title matches nothing: `poll cancel "Posted by mistake"`."""
+    parent_readings: Sequence[PreparedCommand[T]] = ()
+    """What the line means instead if its first words name an entity's parent: `rotation assign treasurer @cleo`."""
 
     @property
     def needs_form(self) -> bool:
@@ -184,7 +186,11 @@ class CommandParser(Generic[T]):
         binding = bind_tokens(match.signature, match.argument_tokens)
         prepared = self._prepare_line(request, match, binding)
         titled = bind_titles(match.signature, match.argument_tokens, binding)
-        return _choose_reading(prepared, self._prepare_line(request, match, titled)) if titled else prepared
+        if titled:
+            prepared = _choose_reading(prepared, self._prepare_line(request, match, titled))
+        if others := bind_parent_names(match.signature, match.argument_tokens, binding):
+            return replace(prepared, parent_readings=[self._prepare_line(request, match, other) for other in others])
+        return prepared
 
     def _prepare_line(self, request: Request, match: CommandMatch, binding: ArgumentBinding) -> PreparedCommand[T]:
         signature = match.signature

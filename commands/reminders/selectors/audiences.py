@@ -11,7 +11,8 @@ from bot.framework.feature import SuggestionFilter, accept_all_entities
 from bot.framework.params import PersonRef
 from bot.i18n import Code, StakeholderName, Text, verbatim_text
 from bot.i18n.input_words import compile_localized_pattern
-from bot.parse.matchers import CHANNEL_MENTION_PATTERN, NAME_SEPARATOR_PATTERN, SELF_KEYWORDS
+from bot.parse.matchers import CHANNEL_MENTION_PATTERN, NAME_SEPARATOR_PATTERN
+from bot.parse.member_names import means_caller
 from bot.parse.resolver import resolve_person
 from commands.common.context import Context
 from commands.common.lookups import non_member_error
@@ -39,6 +40,8 @@ def get_audience(ctx: Context, text: str, *, is_key: bool) -> Audience:
     """
     if alert := _CHANNEL_ALERTS.get(text.casefold()):
         return Audience(argument=text, kind=AudienceKind.GROUP, alert=alert)
+    if means_caller(ctx, text):
+        return AUTHOR
     if keyword := AUDIENCE_KEYWORDS.find_choice(text):
         return AUTHOR if keyword is AudienceKeyword.ME else WHOLE_GROUP
     if ctx.membership_or_none is None:
@@ -91,8 +94,6 @@ def _get_named_members(ctx: Context, names: Sequence[str]) -> Audience:
 
 
 def _get_member(ctx: Context, name: str) -> Member:
-    if name.casefold() in SELF_KEYWORDS:
-        name = f"#{ctx.membership.participant_number}"
     person = resolve_person(ctx, name, multiple=False)
     assert isinstance(person, PersonRef), "user groups were not asked for"
     member = memberships.find_member(ctx.tx, person.membership_id) if person.membership_id else None

@@ -15,7 +15,7 @@ from bot.contracts.arguments import LIST_SEPARATORS, format_command_line
 from bot.contracts.interactions import UserLocale
 from bot.errors import CommandError
 from bot.framework.commands import SentenceSyntax
-from bot.framework.params import EntityParam, LongTextParam, TextParam, ValueSyntax
+from bot.framework.params import CustomParam, EntityParam, LongTextParam, TextParam, ValueSyntax
 from bot.framework.signature import CommandSignature, Param
 from bot.i18n import Code, Text
 from bot.i18n.catalog import list_languages
@@ -163,7 +163,8 @@ def test_no_text_is_saved_whose_ends_were_not_marked(language: str, data: st.Dat
     with use_input_languages(language):
         for param in list_saved_texts(signature):
             if value := prepared.raw_arguments.get(param.name):
-                assert is_marked(value, line) or is_sentence(prepared, param, line), line
+                is_bare_word = isinstance(param.type, CustomParam) and param.type.allow_bare_word and " " not in value
+                assert is_bare_word or is_marked(value, line) or is_sentence(prepared, param, line), line
 
 
 def list_saved_texts(signature: CommandSignature) -> Sequence[Param]:
