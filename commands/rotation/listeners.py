@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
-from bot.blocks import mark_warning
+from bot.blocks import Block, ButtonRow, Paragraph, mark_warning
 from bot.domain.members import GroupProfile
 from bot.framework.events import (
     GroupHolidayChanged,
@@ -15,6 +15,7 @@ from bot.framework.events import (
 )
 from bot.framework.summaries import GroupSeries
 from bot.i18n import LazyText, Text
+from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.rotation import notifications
@@ -23,10 +24,10 @@ from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.roster import make_roster
 from commands.rotation.selectors import plans
 from commands.rotation.services import dates, planning
-from commands.rotation.views import notices
+from commands.rotation.views import labels, notices
 from storage import audit
 from storage.audit_kinds import RotationAudit
-from storage.rotation import rotations, turns
+from storage.rotation import pools, rotations, turns
 from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
 
@@ -50,6 +51,18 @@ def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | Membe
             warnings = notifications.make_cover_forecast(ctx, turn).format_warnings()
             return join_sentences(takeover, *map(mark_warning, warnings))
     return None
+
+
+def render_left_out_voters(ctx: Context, numbers: Collection[ParticipantNumber]) -> Iterator[Block]:
+    """Name the new voters whom a rotation leaves out, unless it has been for only some voters from its start."""
+    for rotation in rotations.list_active(ctx.tx, ctx.group.id):
+        unlisted = pools.list_unlisted_voters(ctx.tx, rotation)
+        names = {number: name for number, name, _ in unlisted if number in numbers}
+        is_selective = any(number not in names and since <= rotation.created_at for number, _, since in unlisted)
+        if names and not is_selective:
+            yield Paragraph(labels.format_unlisted(rotation, [*names.values()]))
+            if ctx.is_coordinator:
+                yield ButtonRow([labels.make_add_button(rotation, [*names])])
 
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:

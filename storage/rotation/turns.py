@@ -63,7 +63,7 @@ class AssigneeStatus(StrEnum):
     AWAITING_CONFIRMATION = "awaiting_confirmation"
     CONFIRMED = "confirmed"
     AWAY = "away"
-    """They are away during a running or accepted turn, so the backup can take it."""
+    """They are away during a running or accepted turn, or have just left the group, so the backup can take it."""
     STEPPING_DOWN = "stepping_down"
     """They have declined their running turn, and hold it until somebody takes over."""
     HANDED_OVER = "handed_over"
@@ -119,6 +119,11 @@ class TurnAssignment(Model, table=True):
     def holds_turn(self) -> bool:
         """Whether they hold the turn now."""
         return self.state in _HOLDING_STATUSES
+
+    @property
+    def left_at(self) -> datetime | None:
+        """When their membership ended, or None if they are a member."""
+        return self.participant.latest_membership.ended_at
 
     @property
     def as_turn_holder(self) -> TurnHolder:

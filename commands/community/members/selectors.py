@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 
+from bot.blocks import Block
 from bot.contracts.interactions import PlatformUserGroup, Suggestion, SystemActor, UserGroupLookupFailure
 from bot.domain.delivery_log import DeliveryReason
 from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES, Role
@@ -17,7 +18,7 @@ from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
 from bot.i18n import Code, LazyText, StakeholderName, Text, join_and, verbatim_text
 from bot.i18n.catalog import fold_case_and_accents, list_languages, translate_text
 from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
-from bot.ids import MembershipId, PersonId
+from bot.ids import MembershipId, ParticipantNumber, PersonId
 from bot.ports.web import WebServices
 from bot.rendering.phrases import join_sentences
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
@@ -279,6 +280,12 @@ def suggest_stakeholders(ctx: Context, text: str, is_eligible: SuggestionFilter)
         if normalize_name(text) in stakeholder.normalized_name and is_eligible(stakeholder)
     )
     return [Suggestion(stakeholder.name, format_stakeholder(stakeholder.name)) for stakeholder in matches]
+
+
+def list_notes_on_added(ctx: Context, numbers: Iterable[ParticipantNumber]) -> list[Block]:
+    """List what other features say about new members or voters, such as that a rotation leaves them out."""
+    added = frozenset(numbers)
+    return [block for render in ctx.registry.get_hooks(hooks.added_members_hook) for block in render(ctx, added)]
 
 
 def get_removed_member(ctx: Context, text: str, *, is_key: bool) -> Member:

@@ -8,7 +8,7 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import Button
-from bot.framework.calls import button_for, unparsed
+from bot.framework.calls import button_for, by_number, unparsed
 from bot.i18n import LazyText, Plural, ShortDateTime, ShortDay, StakeholderName, Text, join_and, to_text, verbatim_text
 from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_sentences, join_with_overflow_count, with_label
@@ -166,6 +166,17 @@ def format_undeclared(names: Sequence[str]) -> LazyText:
     )
 
 
+def format_unlisted(rotation: Rotation, names: Sequence[str]) -> LazyText:
+    """Say that some members get no turns, because a rotation's list leaves them out."""
+    return Plural(
+        "{names} is not on the list of the {role} rotation, and so gets no turns.",
+        "{names} are not on the list of the {role} rotation, and so get no turns.",
+        n=len(names),
+        names=join_with_overflow_count(names, _MAX_EXCLUDED_NAMES),
+        role=format_role(rotation.role),
+    )
+
+
 def format_without_vote(names: Sequence[str]) -> LazyText:
     """Say that some members get no turns, because they cannot vote."""
     return Plural(
@@ -189,7 +200,7 @@ def format_inability(holder: TurnAssignment) -> LazyText:
     match holder.state:
         case AssigneeStatus.AWAITING_CONFIRMATION:
             return Text("{name} cannot be reached.", name=name)
-        case AssigneeStatus.AWAY:
+        case AssigneeStatus.AWAY if holder.left_at is None:
             return Text("{name} is away.", name=name)
         case _:
             return Text("{name} can no longer serve.", name=name)
@@ -250,6 +261,14 @@ def make_explain_button(group_id: int, label: Text, key: str) -> Button:
 def make_edit_button(rotation: Rotation) -> Button:
     """Build the button that opens the form for editing a rotation."""
     return button_for(Text("Edit rotation"), partial(EditRotation, rotation=rotation), rotation.group_id)
+
+
+def make_add_button(rotation: Rotation, numbers: Sequence[ParticipantNumber]) -> Button:
+    """Build the button that adds one member to a list of people. For any other change, it opens the form."""
+    if len(numbers) > 1 or not rotation.participants:
+        return make_edit_button(rotation)
+    add = partial(OptOutOfRotation, rotation=rotation, rejoin=True, who=by_number(numbers[0]))
+    return button_for(Text("Add to rotation"), add, rotation.group_id)
 
 
 def make_skip_button(rotation: Rotation) -> Button:
