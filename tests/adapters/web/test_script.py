@@ -232,7 +232,7 @@ async def test_invitation_can_be_accepted(site: Site, email_group: EmailGroup) -
     link = next(iter(email_group.invitations.values()))
     invitee = site.make_client()
     page = await invitee.click("Accept invitation", await invitee.get(link))
-    assert "Welcome" in page.visible_text
+    assert "Your vote" in page.visible_text
     assert "Meet every month?" in page.visible_text
     assert "Decline" not in (await invitee.get(link)).visible_text
 
