@@ -44,3 +44,5 @@ class MemberSyncRequest:
     role_ids: tuple[str, ...]
     accounts: tuple[AccountRef, ...]
     """If it is empty, the platform is only asked whether the roles still exist."""
+    non_member_accounts: frozenset[AccountRef] = frozenset()
+    """Those of the accounts that belong to applicants and former members."""

@@ -99,6 +99,8 @@ def list_suggestions(
                 return visibility.is_entity_visible(ctx, param_type.kind, entity) and is_applicable(entity)
 
             choices = ctx.registry.entities[param_type.kind].suggest(ctx, prefix, is_suitable)
+        case PersonParam() if ctx.is_shut_out and not ctx.registry.is_granted_by_group_rules(ctx, signature.path):
+            choices = ()
         case PersonParam() if ctx.group_or_none:
             names = ctx.tx.suggest_member_names(ctx.group.id, prefix, MAX_MENU_OPTIONS)
             choices = [Suggestion(name, verbatim_text(name)) for name in names]

@@ -22,11 +22,14 @@ def is_entity_visible(ctx: CommandContext[T], kind: str, entity: object) -> bool
     """Return whether the caller may see an entity of the given `EntityLookup.kind`.
 
     Only outsiders are restricted. They see what began after the group became public. An entity without a
-    start time is hidden only from public visitors.
+    start time is hidden only from public visitors. Whoever is shut out sees no record but those of their procedures.
     """
+    lookup = ctx.registry.entities[kind]
+    if lookup.short_id_prefix and ctx.is_shut_out:
+        return lookup.is_caller_party(ctx, entity)
     if not ctx.sees_only_public_content:
         return True
-    started_at = ctx.registry.entities[kind].get_start_time(entity)
+    started_at = lookup.get_start_time(entity)
     # An entity without a start time, such as a stakeholder group, has no public page.
     return not ctx.is_public_visitor if started_at is None else started_at >= ctx.visible_since
 

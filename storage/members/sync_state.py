@@ -114,6 +114,16 @@ def has_left_group(
     return left
 
 
+def is_in_group_workspace(session: Session, person_id: PersonId, group_id: int) -> bool:
+    """Return whether a person is still in a workspace or server in which a group has a channel."""
+    known = [AccountPresence(row.ref, row.left_channels) for row in _list_accounts(session, person_id)]
+    return any(
+        presence.can_access_workspace(channel) and not presence.has_left(channel.whole_workspace)
+        for channel in groups.list_channel_addresses(session, group_id)
+        for presence in known
+    )
+
+
 # Deactivated members
 
 

@@ -46,20 +46,26 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 
 
 def _list_deactivated_items(tx: UnitOfWork, group_id: int) -> Iterator[InboxItem]:
-    """Yield one item for all who left the channel, and one for all who lost their platform role."""
+    """Yield one item for all who cannot see the channel, and one for all who lost their platform role."""
     deactivated = sync_state.list_deactivated(tx, group_id)
     for lost_role in (False, True):
         members = [member for member in deactivated if member.has_lost_platform_role is lost_role]
         if not members:
             continue
-        headline = Plural("{n} member has left the channel", "{n} members have left the channel", n=len(members))
+        names = join_with_overflow_count([member.name for member in members], MAX_NAMES_LISTED)
+        headline = Plural("{n} member cannot see the channel", "{n} members cannot see the channel", n=len(members))
+        advice = Text(
+            "{names} cannot read or vote. Give them access to the channel, or remove them from the group.", names=names
+        )
         if lost_role:
             headline = Plural(
                 "{n} member has lost the Slack or Discord role required for this group",
                 "{n} members have lost the Slack or Discord role required for this group",
                 n=len(members),
             )
-        names = join_with_overflow_count([member.name for member in members], MAX_NAMES_LISTED)
+            advice = Text(
+                "{names} cannot read the group’s content or vote until their access is restored.", names=names
+            )
         participants = "|".join(f"#{member.participant_number}" for member in members)
         show = button_for(Text("View members"), ListMembers, group_id)
         remove = button_for(Text("Remove from group"), partial(RemoveMembers, who=unparsed(participants)), group_id)
@@ -67,7 +73,7 @@ def _list_deactivated_items(tx: UnitOfWork, group_id: int) -> Iterator[InboxItem
         yield InboxItem(
             headline,
             (show, remove),
-            news=Text("{names} cannot read the group’s content or vote until their access is restored.", names=names),
+            news=advice,
             key=key,
             group_id=group_id,
             version=make_version(participants),

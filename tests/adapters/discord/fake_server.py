@@ -269,7 +269,7 @@ class FakeDiscord:
                 self.member_roles[entity_id] = [*others, role] if method == "PUT" else others
                 return None, 204
             case "GET", ["guilds", payloads.GUILD_ID]:
-                return self.guild, 200
+                return self.guild | {"roles": self.guild["roles"] or [payloads.make_default_role()]}, 200
             case "GET", ["guilds", payloads.GUILD_ID, "channels"]:
                 return [channel for channel in self.channels if "thread_metadata" not in channel], 200
             case "GET", ["channels", entity_id]:

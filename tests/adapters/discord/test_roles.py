@@ -57,7 +57,7 @@ async def test_members_follow_gateway_events(discord_bot: DiscordHarness) -> Non
     await server.send_member_event("UPDATE", ben.user_id)
     await wait_for_member_list(ana, "ben")
     await server.send_member_event("REMOVE", ben.user_id)
-    await wait_for_member_list(ana, "ben (left the channel)")
+    await wait_for_member_list(ana, "ben (cannot see the channel)")
     server.member_roles[ben.user_id] = []
     await server.send_member_event("ADD", ben.user_id)
     await wait_for_member_list(ana, "ben (platform role removed)")

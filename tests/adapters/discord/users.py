@@ -111,6 +111,14 @@ class DiscordUser:
         """Type a line into `/convenor`: `poll P-1 close`."""
         return await self.run_command("convenor", command=line, private=private)
 
+    async def autocomplete(self, name: str, focused: str, /, *, private: bool = False, **options: str) -> BotResponse:
+        """Ask for the suggestions of a slash command's empty option: `autocomplete("vote", "choice", poll="P-1")`."""
+        data = payloads.make_command_data(name, {**options, focused: ""})
+        command = data["options"][0] if " " in name else data
+        command["options"][-1]["focused"] = True
+        payload = self._make_interaction(4, data, private=private)
+        return await self._send_interaction(payload, "APIApplicationCommandAutocompleteInteraction")
+
     async def click(self, label: str, on: dict[str, Any]) -> BotResponse:
         """Click the button with this label on a message."""
         return await self.click_custom_id(get_buttons(on)[label], on)

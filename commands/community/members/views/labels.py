@@ -49,7 +49,9 @@ def format_already_member_notice(member: Member) -> LazyText:
             name=member.name,
         )
     if member.deactivated_at is not None:
-        return Text("{name} has left the channel. Their membership will resume when they rejoin it.", name=member.name)
+        return Text(
+            "{name} cannot see the channel. Give them access, and their membership will resume.", name=member.name
+        )
     if member.is_pending_approval:
         return Text("{name} has asked to join and needs approval.", name=member.name)
     return Text("{name} is already a member.", name=member.name)

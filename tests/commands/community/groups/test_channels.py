@@ -255,7 +255,7 @@ async def test_inaccessible_channel_does_not_keep_a_departed_member_active(world
         platform_info=PlatformInfo(member_status=MemberStatus(make_console_account("ben"), is_present=False)),
     )
     await world.dispatch(leave_request, expect="success")
-    assert "1 member has left the channel\nben" in (await ana.send_dm("/inbox")).text
+    assert "1 member cannot see the channel\nben" in (await ana.send_dm("/inbox")).text
 
 
 async def test_results_missed_during_an_outage_are_posted_and_listed(world: World) -> None:

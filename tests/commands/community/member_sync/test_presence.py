@@ -92,7 +92,7 @@ async def test_departures_are_reported_and_memberships_end_after_a_month(
     for actor in (ben, cleo, dan):
         await actor.leave_workspace()
     (notification,) = (await world.advance(days=1)).list_dms("ana")
-    assert "3 members have left the channel\nben, cleo and dan" in notification
+    assert "3 members cannot see the channel\nben, cleo and dan" in notification
     message = world.get_message("cannot read", "dm:ana").blocks
     assert format_view(message[:2]) == snapshot
     await ana.click("Remove from group", expect="prompt")
@@ -119,7 +119,7 @@ async def test_facilitators_act_as_coordinators_while_none_is_present(world: Wor
         "Tea currently has no coordinator\nYou can act as coordinator in the meantime."
         in (await ben.send_dm("/inbox")).text
     )
-    assert "1 member has left the channel\nana" in (await ben.send_dm("/inbox")).text
+    assert "1 member cannot see the channel\nana" in (await ben.send_dm("/inbox")).text
     await ben.send("/group settings name:Coffee")
     await cleo.send("/group settings name:Cake", expect="refusal")
     await ana.rejoin_workspace()
