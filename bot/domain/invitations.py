@@ -26,6 +26,8 @@ class InviteeTopic(StrEnum):
     """A kind of item that is emailed to invitees."""
 
     BINDING_POLL = "binding_poll"
+    ENTERED_VOTE = "entered_vote"
+    """A vote was entered for them in a poll that has ended. Like a binding poll, it can use the reserve."""
     ACTION_ITEM = "action_item"
     TURN = "turn"
     REMINDER = "reminder"

@@ -36,7 +36,7 @@ def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> 
     objected_ids = participation.list_objected_poll_ids(ctx.tx, ctx.person_id) if on_roll else ()
 
     def is_awaiting(poll: Poll, voter: Voter) -> bool:
-        if poll.id in objected_ids and not poll.restore:
+        if poll.id in objected_ids and not (poll.restore or voter.entered_by_number):
             return poll.group_id in ctx.mention_group_ids
         if not voter.has_voted or voter.entered_by_number or voter.changed_seq or is_vote_ignored(ctx, poll):
             return True
