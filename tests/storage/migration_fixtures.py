@@ -13,6 +13,7 @@ import sqlalchemy as sa
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from bot.addresses import WEB_PLATFORM, AccountRef
+from bot.contracts.interactions import UserLocale
 from bot.ids import ParticipantNumber, PersonId
 from bot.ports.store import EmailQuota, TrackedEmail
 from storage.account import email_changes, revocations
@@ -82,6 +83,9 @@ async def _add_remaining_rows(world: World) -> None:
     await world.app.store.write(lambda tx: tx.add(invitation))
     answer = sent_emails.EmailResponse(key="k3y", account=reader, in_reply_to="", reply="", created_at=world.now)
     await world.app.store.write(lambda tx: sent_emails.enqueue_response(tx, answer))
+    await world.app.store.write(
+        lambda tx: tx.enqueue_receipt("r3ceipt", reader, UserLocale(), group_id=1, subject="", body="", now=world.now)
+    )
     await world.app.store.write(
         lambda tx: sent_emails.spend_email_quota(tx, EmailQuota.REQUESTED_LINKS, world.now, 1, PersonId(1))
     )

@@ -14,9 +14,7 @@ feature = Feature[UnitOfWork](
     description=Text("Voting and commenting by email"),
     commands=collect_handlers(handlers.router),
     link_permissions={
-        commands.SubmitEmailReplyFromWeb: LinkPermission(
-            "poll", ("choice", "text", "kind", "hash"), needs_button=True, sends_receipt=True
-        ),
+        commands.SubmitEmailReplyFromWeb: LinkPermission("poll", ("choice", "text", "kind", "hash"), needs_button=True),
     },
     message_types=(OutboxMessageType(sent_emails.RESPONSE_MESSAGE_KIND, notifications.render_queued_response),),
 )

@@ -1,4 +1,4 @@
-"""Each kind of request is answered from its email, without a session, and only some answers have a receipt."""
+"""Each kind of request is answered from its email, without a session, and all but everyday answers have a receipt."""
 
 from __future__ import annotations
 
@@ -32,7 +32,6 @@ class Case:
     outcome: str
     fields: Mapping[str, str] = field(default_factory=dict)
     """What she enters before the last button."""
-    has_receipt: bool = False
 
 
 CONSENT = 'ana /poll open "Publish?" method:consent closes:"in 9 days"'
@@ -57,24 +56,20 @@ CHALLENGE = 'ben /decision challenge D-1 "It costs too much"'
 MAINTAINED = 'ana /decision respond D-1 "It does not"'
 OWN_CHALLENGE: list[Step] = [*DETERMINED, ("decision challenge", {"decision": "D-1", "reason": "Too dear"}), MAINTAINED]
 CASES = {
-    "vote": Case([CONSENT], ["Agree", "Confirm: Agree"], "Your vote: Agree", has_receipt=True),
+    "vote": Case([CONSENT], ["Agree", "Confirm: Agree"], "Your vote: Agree"),
     "ranking": Case(
         ['ana /poll open "Where?" options:"Lima, Accra, Oslo" method:ranked binding:yes'],
         ["Read and vote", "Submit vote"],
         "Your vote",
         {"choice 1": "#2"},
-        has_receipt=True,
     ),
-    "written answer": Case(
-        ['ana /poll ask "What is new?"'], ["Answer", "Post answer"], "A grant", {"text": "A grant"}, has_receipt=True
-    ),
-    "objection": Case([CONSENT], ["Object", "Post objection"], "Too soon", {"text": "Too soon"}, has_receipt=True),
+    "written answer": Case(['ana /poll ask "What is new?"'], ["Answer", "Post answer"], "A grant", {"text": "A grant"}),
+    "objection": Case([CONSENT], ["Object", "Post objection"], "Too soon", {"text": "Too soon"}),
     "record": Case(
         ['ana /agreed "Rent the hall" yesterday present:all'],
         ["Dispute", "Dispute"],
         "We did not",
         {"text": "We did not"},
-        has_receipt=True,
     ),
     "response": Case(
         [OWN_POLL, 'ben /objection raise P-1 "Too soon" confirmed:yes'],
@@ -82,7 +77,7 @@ CASES = {
         "It is due",
         {"text": "It is due", "resolution": "unchanged"},
     ),
-    "resolve": Case(RESPONSE, ["Read and answer", "Yes, I agree"], "Resolved", has_receipt=True),
+    "resolve": Case(RESPONSE, ["Read and answer", "Yes, I agree"], "Resolved"),
     "maintain": Case(RESPONSE, ["Read and answer", "No, keep my objection"], "Maintained"),
     "reply": Case([OWN_POLL, 'ben /comment P-1 "Which draft?"'], ["Reply", "Reply"], "The last", {"text": "The last"}),
     "chosen time": Case(
@@ -116,8 +111,8 @@ CASES = {
         "Bring the map",
     ),
     "meeting": Case([MEETING], ["Respond", "Send apologies"], "Apologies recorded"),
-    "approval": Case(APPLICANT, ["Approve", "Confirm: Approve"], "zoe", has_receipt=True),
-    "refusal": Case(APPLICANT, ["Decline request", "Confirm: Decline request"], "zoe", has_receipt=True),
+    "approval": Case(APPLICANT, ["Approve", "Confirm: Approve"], "zoe"),
+    "refusal": Case(APPLICANT, ["Decline request", "Confirm: Decline request"], "zoe"),
     "nomination": Case(
         ['ana /election open "Who leads?" until:2028-12-31', "ana /election nominate P-1 who:Kaja"],
         ["Accept", "Confirm: Accept"],
@@ -145,10 +140,15 @@ CASES = {
         {"text": "In May"},
     ),
 }
+WITHOUT_RECEIPT = {
+    *("task", "task undone", "extension", "other date", "turn", "turn declined", "swap", "meeting", "chosen time"),
+    *("reminder", "one of two reminders", "reminder from another"),
+}
 
 
-@pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-async def test_request_is_answered_without_a_session(site: Site, case: Case) -> None:
+@pytest.mark.parametrize("kind", CASES)
+async def test_request_is_answered_without_a_session(site: Site, kind: str) -> None:
+    case = CASES[kind]
     _, kaja = await add_coordinator_without_chat(site)
     for step in case.steps:
         if isinstance(step, str):
@@ -171,8 +171,9 @@ async def test_request_is_answered_without_a_session(site: Site, case: Case) -> 
 
     assert case.outcome in page.visible_text
     assert not phone.http.cookie_jar
-    receipts = [email for email in site.mail_server.take_emails() if "If this was you" in get_email_text(email)]
-    assert [list_links(email) for email in receipts] == [[("Open Convenor", f"{site.url}/inbox")]] * case.has_receipt
+    receipts = [email for email in site.mail_server.take_emails() if "Not you?" in get_email_text(email)]
+    expected_count = 0 if kind in WITHOUT_RECEIPT else 1
+    assert [list_links(email) for email in receipts] == [[("Open Convenor", f"{site.url}/inbox")]] * expected_count
 
 
 async def test_receipt_names_the_act_and_not_its_side_effect(site: Site) -> None:

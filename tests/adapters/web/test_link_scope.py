@@ -11,13 +11,13 @@ from tests.support.scenarios.web_sessions import NEEDS_SESSION, submit_command
 from tests.support.web.site import Site, WebClient, WebPage
 
 REVIEWED_PERMISSIONS = """\
-action decline: action
-action done: action note
-action edit: action due extend (button)
-action remind: action (button)
-action reopen: action
+action decline: action (no receipt)
+action done: action note (no receipt)
+action edit: action due extend (button) (no receipt)
+action remind: action (button) (no receipt)
+action reopen: action (no receipt)
 action show: action
-answer add: poll text hash (receipt)
+answer add: poll text hash
 appeal decide: decision disposition text (button)
 comment list: poll page
 comment reply: objection text
@@ -28,38 +28,38 @@ decision respond: decision text designation effect (button)
 decision show: decision
 election nominate: poll statement
 election withdraw: poll (button)
-email reply: poll choice text kind hash (button) (receipt)
+email reply: poll choice text kind hash (button)
 liaison accept: request
 liaison claim: request text
 liaison decline: request reason
 liaison dispute: request reason
 liaison respond: request text interim due
 liaison show: request
-meeting confirm: meeting (button)
-meeting rsvp: meeting answer
+meeting confirm: meeting (button) (no receipt)
+meeting rsvp: meeting answer (no receipt)
 meeting show: meeting section
 member accept: -
-member approve: who decline stakeholder same_person (button) (receipt)
-member decline: -
-member join: - stakeholder (receipt)
+member approve: who decline stakeholder same_person (button)
+member decline: - (no receipt)
+member join: - stakeholder
 minutes show: meeting
 objection maintain: objection
-objection raise: poll text resolve kind opinion organisation (receipt)
-objection resolve: objection vote hash (receipt)
+objection raise: poll text resolve kind opinion organisation
+objection resolve: objection vote hash
 objection respond: objection text resolution
 objection show: objection
-objection support: objection (receipt)
+objection support: objection
 poll show: poll section page
-poll vote: poll choice reason hash position (receipt)
+poll vote: poll choice reason hash position
 privacy keep: - (button)
-reminder dismiss: reminder
-reminder done: reminder sent
-reminder mute: reminder
-reminder snooze: reminder until
-rotation accept: turn
-rotation decline: turn reason
+reminder dismiss: reminder (no receipt)
+reminder done: reminder sent (no receipt)
+reminder mute: reminder (no receipt)
+reminder snooze: reminder until (no receipt)
+rotation accept: turn (no receipt)
+rotation decline: turn reason (no receipt)
 rotation show: rotation section
-rotation swap: turn who (button)
+rotation swap: turn who (button) (no receipt)
 """
 """Each command with its item and other parameters. Whoever is forwarded an email can run it, so add one with care."""
 
@@ -97,7 +97,7 @@ async def test_features_allow_only_what_has_been_reviewed(world: World) -> None:
     for path, permission in sorted(world.app.engine.registry.link_permissions.items()):
         params = " ".join((permission.item_param or "-", *permission.other_params))
         button = " (button)" if permission.needs_button else ""
-        receipt = " (receipt)" if permission.sends_receipt else ""
+        receipt = "" if permission.sends_receipt else " (no receipt)"
         lines.append(f"{path}: {params}{button}{receipt}")
     assert lines == REVIEWED_PERMISSIONS.splitlines()
 

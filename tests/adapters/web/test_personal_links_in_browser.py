@@ -51,7 +51,7 @@ async def test_concurrent_votes_count_and_history_is_private_after_sign_out(site
         stranger = await site.make_client().get(first.url)
         assert "Your vote:" not in stranger.visible_text, "only the session that sent it"
         await site.run_pending()
-        assert all("If this was you" in get_email_text(email) for email in site.mail_server.take_emails())
+        assert all("Not you?" in get_email_text(email) for email in site.mail_server.take_emails())
 
         await first.goto(await request_link(site, str(letters[0]["To"])))
         await _click_button(first, "Continue")

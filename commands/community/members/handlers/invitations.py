@@ -51,8 +51,14 @@ def decline_invitation(ctx: Context, command: DeclineInvitation) -> Reply:
     """End the caller's invited membership. If they have already accepted, only stop their notification emails."""
     member = selectors.get_member(ctx, None)
     invitations.decline_or_unsubscribe(ctx, member)
-    reply = Reply.from_text(Text("You will receive no further emails from {group}.", group=ctx.group.name))
-    return replace(reply, is_user_erased=True)
+    text = Text("You will receive no further emails from {group}.", group=ctx.group.name)
+    if not member.invitation_status:
+        text = Text(
+            "You are still a member of {group}, but notifications from all your groups have stopped."
+            " You can turn them on again in your settings.",
+            group=ctx.group.name,
+        )
+    return replace(Reply.from_text(text), is_user_erased=True)
 
 
 @router.command()
