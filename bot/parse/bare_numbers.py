@@ -9,6 +9,7 @@ from typing import Final
 from bot.framework.params import EntityParam, ValueSyntax
 from bot.framework.signature import CommandSignature
 from bot.parse.matchers import MAX_WORDS_PER_VALUE, is_short_id, match_value
+from bot.parse.named_days import split_leading_day
 from bot.parse.tokenizer import Token, join_tokens_as_typed
 
 NUMBER_PATTERN: Final = re.compile(r"#?([0-9]{1,9}):?")
@@ -38,6 +39,8 @@ def convert_numbers_to_ids(
     """
     if any(_is_id_of(signature, token, letter) for token in tokens):
         return tokens, True
+    if signature.accepts_day and split_leading_day(tokens)[0] and not split_leading_day(tokens[1:2])[0]:
+        return tokens, True  # `apologies 9 feb` has no id, but `meeting edit 2 friday` has.
     takes_number = _takes_number(signature, tokens)
     unnamed = join_tokens_as_typed([token for token in tokens if not token.name])
     if signature.command.confirm.ends_entity and not takes_number and _NUMBERS.fullmatch(unnamed):

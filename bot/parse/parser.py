@@ -31,9 +31,10 @@ from bot.framework.signature import (
 )
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.parse.binder import ArgumentBinding, bind_parent_names, bind_titles, bind_tokens
+from bot.parse.binder import ArgumentBinding, bind_day, bind_parent_names, bind_titles, bind_tokens
 from bot.parse.command_finder import ROOT_COMMAND, CommandFinder, CommandMatch
 from bot.parse.languages import InputLanguageCache
+from bot.parse.named_days import has_clock_time
 from bot.parse.tokenizer import (
     MAX_LINE_LENGTH,
     SHORT_ID_PATTERN,
@@ -185,6 +186,8 @@ class CommandParser(Generic[T]):
         match = self.find_command(request.line)
         binding = bind_tokens(match.signature, match.argument_tokens)
         prepared = self._prepare_line(request, match, binding)
+        if dated := bind_day(match.signature, match.argument_tokens, binding):
+            return _choose_day_reading(prepared, self._prepare_line(request, match, dated))
         titled = bind_titles(match.signature, match.argument_tokens, binding)
         if titled:
             prepared = _choose_reading(prepared, self._prepare_line(request, match, titled))
@@ -214,6 +217,20 @@ class CommandParser(Generic[T]):
         if request.path not in self._handlers:
             raise unknown_command_error(request.path)
         return prepare_command(request, self._handlers[request.path], request.arguments)
+
+
+def _choose_day_reading(plain: PreparedCommand[T], dated: PreparedCommand[T]) -> PreparedCommand[T]:
+    """Decide whether a day names the entity. It does, unless it can be a new time: `meeting edit friday 15:00`."""
+    params = plain.signature.params
+    names = plain.raw_arguments.keys() - dated.raw_arguments.keys()
+    new_time = next(
+        (plain.raw_arguments[param.name] for param in params if param.is_date and param.name in names), None
+    )
+    if new_time is None:
+        return dated
+    if has_clock_time(new_time):
+        return plain
+    return dated if len(dated.raw_arguments) > 1 else replace(plain, title_reading=dated)
 
 
 def _choose_reading(plain: PreparedCommand[T], titled: PreparedCommand[T]) -> PreparedCommand[T]:

@@ -14,6 +14,8 @@ and then its rows. On Tuesday 1 December 2026, the group Harmattan has:
 
 Version 0.5.0 wrote `tests/data/0.5.0`, which has what it stores differently: the result of P-1 with a broken tie and
 an entered vote, a turn of R-1 that moved for a stand-in, and the links of Kaja's invitation and of her email about P-2.
+Its folder `meetings` has the series "Call", in progress, whose next meeting was edited, cancelled, restored and edited
+again. It also has the series "Board", whose first meeting is cancelled, and a single meeting.
 """
 
 from __future__ import annotations
@@ -35,6 +37,7 @@ from bot.contracts.interactions import RequestSource
 from bot.framework.payloads import decode_payload
 from bot.system import VirtualClock
 from storage.db.database import MIGRATIONS_DIR, Database
+from storage.optional.meetings import meetings
 from storage.services.group_export import import_group
 from storage.services.migrate import make_alembic_config, migrate_database
 from tests.support.database.verification import assert_verified
@@ -190,6 +193,29 @@ async def test_work_that_began_in_0_5_0_continues(empty_database_url: str) -> No
         assert "Scribe" in "\n".join((await site.world.advance(days=2)).channel_posts)
         await ana.send("/rotation edit R-1 announce:no")  # This replans.
         assert (await list_turn_holders(site.world))[:2] == running_and_offered
+        await assert_verified(site.world)
+
+
+@pytest.mark.postgres
+async def test_series_of_0_5_0_keep_the_details_of_their_latest_meetings(empty_database_url: str) -> None:
+    now = datetime.fromisoformat("2026-12-01T10:05Z")
+    database = Database(empty_database_url)
+    load_saved_database(database, SAVED_DATA.with_name("0.5.0") / "meetings")
+
+    migrate_database(database, now)
+
+    async with open_site(empty_database_url, start=now) as site:
+        ana = site.world.get_actor("ana")
+        assert "Office" in (await ana.send("/meeting show M-1")).text
+        await ana.send("/meeting series M-1 duration:45")  # The call in progress shares its series with the next.
+        await site.world.advance(days=11)
+        upcoming = await site.world.read_db(lambda tx: meetings.list_upcoming(tx, 1, 10))
+        assert [(row.short_id, row.title, row.link, row.duration_minutes) for row in upcoming] == [
+            ("M-7", "Plenary", "Hall", 45),
+            ("M-8", "Board", "Library", 60),
+            ("M-3", "Retreat", "", 60),
+        ]
+        assert upcoming[-1].template_id is None
         await assert_verified(site.world)
 
 

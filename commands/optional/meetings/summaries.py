@@ -102,7 +102,7 @@ def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeri
     for meeting in (*(row for row in upcoming if not row.began_at), *meetings.list_interrupted(tx, group.id)):
         if meeting.series:
             label = Text("Meeting {id}", id=meeting.short_id)
-            yield GroupSeries(label=label, title=meeting.title, series=meeting.series, timezone=group.timezone)
+            yield GroupSeries(label=label, title=meeting.usual_title, series=meeting.series, timezone=group.timezone)
 
 
 def summarize_for_overview(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:

@@ -1,4 +1,4 @@
-"""Writing up a meeting in a real browser."""
+"""Editing and writing up a meeting in a real browser."""
 
 from __future__ import annotations
 
@@ -63,3 +63,25 @@ async def test_ordinary_member_enters_yesterdays_meeting(site: Site, browser: Br
         await expect(page.locator(".minutes li")).to_have_text("Bring coats")
         assert await measure_overflow(page) <= 0
         assert not await list_accessibility_violations(page)
+
+
+async def test_organizer_names_a_chair_and_applies_a_room_to_the_series(site: Site, browser: Browser) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send('/meet "Call" "every thursday 14:00" link:"Room 1"')
+    await ana.send("/member role Amina facilitator")
+    async with browser.open_page() as page:
+        for cookie in amina.http.cookie_jar:
+            await page.context.add_cookies([{"name": cookie.key, "value": cookie.value, "url": site.url}])
+        await page.goto(f"{site.url}/harmattan/M-1")
+        await page.get_by_role("button", name="Edit", exact=True).click()
+        await expect(page.get_by_label("Also change later meetings")).not_to_be_checked()
+        await page.get_by_label("Meeting link or room").fill("Room 2")
+        await page.get_by_text("More options").click()
+        await page.get_by_label("Chair").select_option("ana")
+        await page.get_by_role("button", name="Save").click()
+        await expect(page.get_by_text("Its chair is ana.").first).to_be_visible()
+        await page.get_by_role("button", name="Apply to series").click()
+        await expect(page.get_by_text("Meeting updated").first).to_be_visible()
+    await ana.send("/meeting cancel M-1 confirmed:yes")
+    assert "Room 2" in (await ana.send("/meeting show M-2")).text

@@ -18,8 +18,6 @@ FINAL_REMINDER_LEAD_TIME: Final = timedelta(minutes=10)
 """How long before the start the card is reposted with the link."""
 AUTO_ADJOURNMENT_DELAY: Final = timedelta(minutes=30)
 """How long after its planned end a meeting is adjourned automatically."""
-INHERITED_DETAILS: Final = frozenset({"title", "link", "duration_minutes"})
-"""What a meeting takes over from the previous one, besides their series."""
 
 
 def find_next_series_start(meeting: Meeting, group: GroupProfile, after: datetime) -> datetime | None:
@@ -28,6 +26,11 @@ def find_next_series_start(meeting: Meeting, group: GroupProfile, after: datetim
         return None
     after = max(after, meeting.series.get_period_end(meeting.occurrence_at, group.timezone))
     return meeting.series.find_next(after, group.timezone, group.holidays)
+
+
+def has_later_meetings(meeting: Meeting, group: GroupProfile, now: datetime) -> bool:
+    """Return whether a meeting that has not ended is followed by others of its series."""
+    return meeting.ended_at is None and find_next_series_start(meeting, group, now) is not None
 
 
 def find_occurrence(meeting: Meeting, series: Series, group: GroupProfile, now: datetime) -> datetime | None:

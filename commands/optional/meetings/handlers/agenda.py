@@ -29,7 +29,7 @@ def undo_add_items(ctx: Context, saved: agenda.AddedAgendaItems) -> Reply:
 
 @router.command(
     guards={"meeting": permissions.require_minutes_editable},
-    is_implied_target=permissions.is_in_session,
+    is_implied_target=permissions.is_in_session_or_only_upcoming,
     customize_form=forms.prefill_last_agenda,
     undo=undo_add_items,
 )

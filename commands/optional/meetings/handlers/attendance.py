@@ -8,8 +8,11 @@ from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.params import PersonRef
 from bot.framework.router import CommandRouter
+from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
+from bot.parse.matchers import match_people
+from bot.parse.values import convert_arguments
 from commands.common.context import Context
 from commands.optional.meetings import forms, permissions
 from commands.optional.meetings.commands import SendApologies, SendRsvp
@@ -30,9 +33,17 @@ def undo_attendance_list(ctx: Context, saved: attendance.AttendanceChange) -> Re
     return confirmations.add_record_notices(reply, *attendance.correct_open_records(ctx, meeting, before))
 
 
+def is_implied_by_rsvp(ctx: Context, meeting: Meeting) -> bool:
+    """Return whether an RSVP need not name a meeting. Presence may concern the last one, and a name may be a day."""
+    values, _, _ = convert_arguments(get_signature(SendRsvp), ctx.request.arguments)
+    if values.get("answer") is RsvpResponse.PRESENT or not match_people(values.get("who", "me").split()):
+        return permissions.is_in_session(ctx, meeting)
+    return permissions.is_in_session_or_only_upcoming(ctx, meeting)
+
+
 @router.command(
     guards={"meeting": permissions.require_minutes_editable},
-    is_implied_target=permissions.is_in_session,
+    is_implied_target=is_implied_by_rsvp,
     customize_form=forms.customize_attendance_form,
     undo=undo_attendance_list,
 )
@@ -61,7 +72,7 @@ def record_rsvp_or_attendance(ctx: Context, command: SendRsvp) -> Reply:
 
 @router.command(
     guards={"meeting": permissions.require_minutes_editable},
-    is_implied_target=permissions.is_in_session,
+    is_implied_target=permissions.is_in_session_or_only_upcoming,
     suggestion_filters={"meeting": lambda ctx, meeting: meeting.ended_at is None},
 )
 def send_apologies(ctx: Context, command: SendApologies) -> Reply:

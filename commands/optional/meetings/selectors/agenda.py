@@ -186,7 +186,9 @@ def list_reusable_titles(tx: UnitOfWork, meeting: Meeting) -> list[str]:
     """List what members put on the last agenda of a meeting's series, and have not put on this one."""
     past = meetings.list_past(tx, meeting.group_id, timing.MAX_PLANNED_MEETINGS) if meeting.series else []
     for earlier in past:
-        is_same_series = earlier.series and (earlier.series == meeting.series or earlier.title == meeting.title)
+        is_same_series = earlier.series and (
+            earlier.series == meeting.series or earlier.usual_title == meeting.usual_title
+        )
         items = agenda_items.list_for_meeting(tx, earlier.id) if is_same_series else []
         if titles := [item.author_text for item in items if item.author_text]:
             current = (

@@ -169,9 +169,10 @@ def save_approved_minutes(
             placeholders[personal.value] = f"{minutes.PLACEHOLDER_PREFIX}{personal.field} {personal.seq}"
     names = audit.get_participant_names(tx, meeting.group_id)
     attendees = [row.participant_number for row in meetings.list_attendance(tx, meeting.id)]
+    officers = filter(None, (meeting.chair_number, meeting.note_taker_number))
     placeholders |= {  # Of two namesakes, the one on the attendance list is meant.
         names[number]: f"{minutes.PLACEHOLDER_PREFIX}{minutes.PARTICIPANT_PLACEHOLDER_FIELD} {number}"
-        for number in (*names, *attendees)
+        for number in (*names, *officers, *attendees)
         if names[number]
     }
 

@@ -1,0 +1,86 @@
+"""Finding the meetings of a day that was typed in place of an id."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from functools import partial
+from typing import Any, Final
+
+from bot.blocks import Button
+from bot.dates.timezones import end_of_day, start_of_day
+from bot.errors import CommandError, ErrorCode
+from bot.framework.calls import button_for
+from bot.framework.commands import Command
+from bot.framework.visibility import is_entity_visible
+from bot.i18n import ShortDateTime, ShortDay, Text
+from bot.ids import EntityTitle
+from bot.parse.named_days import has_clock_time, parse_named_day
+from bot.rendering.phrases import join_sentences
+from commands.common.context import Context
+from commands.optional.meetings import commands, permissions
+from commands.optional.meetings.domain import timing
+from storage.optional.meetings import meetings
+from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
+
+_WRITE_UP_COMMANDS: Final = (
+    commands.AddMinuteNote,
+    commands.StrikeMinuteNote,
+    commands.ShowLatestMinutes,
+    commands.ApproveMinutes,
+    commands.RecordMeetingDecision,
+)
+"""The commands for which "tuesday" is the last one."""
+
+
+def list_on_day(ctx: Context, phrase: str, command: type[Command], values: Mapping[str, Any]) -> list[EntityTitle]:
+    """List the visible meetings of a day in the caller's time zone. Cancelled ones count only if it has no other.
+
+    Raises:
+        CommandError: That day has none. If a series will meet then, its organiser is offered to skip the date.
+        ArgumentConversionError: The day is invalid or ambiguous.
+    """
+    is_past = command in _WRITE_UP_COMMANDS or "section" in values or values.get("answer") is RsvpResponse.PRESENT
+    instants = parse_named_day(phrase, ctx.locale, ctx.now, is_past=is_past)
+    timezone = ctx.locale.timezone
+    has_time = has_clock_time(phrase)
+    periods = [(at, at) if has_time else (start_of_day(at, timezone), end_of_day(at, timezone)) for at in instants]
+    found = [meeting for first, last in periods for meeting in _list_in_period(ctx, first, last)]
+    if all(meeting.state == MeetingStatus.CANCELLED for meeting in found):
+        _reject_later_series_date(ctx, periods)
+    if not found:
+        day = ShortDateTime(instants[0]) if has_time else ShortDay(instants[0])
+        button = button_for(Text("All meetings"), commands.ListMeetings, ctx.group.id)
+        raise CommandError(Text("There is no meeting on {day}.", day=day), ErrorCode.NOT_FOUND, buttons=(button,))
+    return [EntityTitle(meeting.short_id, meeting.title, meeting.ended_at is None) for meeting in found]
+
+
+def _list_in_period(ctx: Context, first: datetime, last: datetime) -> list[Meeting]:
+    rows = meetings.list_starting_between(ctx.tx, ctx.group.id, first, last)
+    visible = [meeting for meeting in rows if is_entity_visible(ctx, "meeting", meeting)]
+    return [meeting for meeting in visible if meeting.state != MeetingStatus.CANCELLED] or visible[-1:]
+
+
+def _reject_later_series_date(ctx: Context, periods: Sequence[tuple[datetime, datetime]]) -> None:
+    """Raise `CommandError` if a series has a date in one of the periods, whose meeting does not exist yet."""
+    upcoming = meetings.list_upcoming(ctx.tx, ctx.group.id, timing.MAX_PLANNED_MEETINGS)
+    planned = [meeting for meeting in upcoming if not meeting.began_at and is_entity_visible(ctx, "meeting", meeting)]
+    for first, last in periods:
+        starts = ((row, timing.find_next_series_start(row, ctx.group, first - datetime.resolution)) for row in planned)
+        if dates := [(meeting, start) for meeting, start in starts if start and start <= last]:
+            text = Text(
+                "{day} is a later date of a series. You can use it here once the meeting before it has begun.",
+                day=ShortDay(first),
+            )
+            buttons = [_make_skip_button(ctx, row, at) for row, at in dates if permissions.can_manage_meeting(ctx, row)]
+            offer = Text("If it will not take place, you can skip it now.") if buttons else None
+            raise CommandError(join_sentences(text, offer), ErrorCode.NOT_FOUND, buttons=tuple(buttons))
+
+
+def _make_skip_button(ctx: Context, meeting: Meeting, starts_at: datetime) -> Button:
+    assert meeting.series is not None, "only a series has later dates"
+    day = meeting.series.get_day(starts_at, ctx.group.timezone)
+    label = Text(
+        "Skip {starts}: {title}", starts=ShortDateTime(starts_at), title=meeting.usual_title or meeting.short_id
+    )
+    return button_for(label, partial(commands.EditMeetingSeries, meeting=meeting, skip=str(day)), meeting.group_id)

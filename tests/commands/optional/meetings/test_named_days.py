@@ -1,0 +1,112 @@
+"""A day names its meeting. The scenarios begin on Tuesday 1 December 2026."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.errors import ErrorCode
+from storage.optional.meetings import meetings
+from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import create_group
+
+
+@pytest.fixture
+async def ana(world: World) -> Actor:
+    ana, *_ = await create_group(world, members={"ana": "government", "ben": "government"})
+    await ana.send('/meet "Call" "every thursday 20:00"')
+    await ana.send('/meet "Retreat" "12 december 10:00"')
+    return ana
+
+
+async def list_starts(world: World) -> list[str]:
+    upcoming = await world.read_db(lambda tx: meetings.list_upcoming(tx, 1, 10))
+    return [f"{meeting.starts_at:%d %H:%M}" for meeting in upcoming]
+
+
+async def test_day_stands_in_for_the_id(ana: Actor) -> None:
+    for line in (
+        "/apologies 3 dec",
+        "/apologies for thursday",
+        '/apologies "thursday 20:00"',
+        "/apologies meeting:2026-12-03",
+        "/meeting rsvp december 3rd yes",
+        '/agenda add 3 december "12 december"',
+        "/agenda thursday",
+        "/agenda 3 dec",
+        '/meeting edit "3 dec" link:Hotel',
+        '/meeting cancel thursday "Holiday"',
+    ):
+        assert "Thu 3 Dec" in (await ana.send(line)).text, line
+
+
+async def test_first_day_is_the_meeting_and_the_second_its_new_time(world: World, ana: Actor) -> None:
+    for words in ("thursday to friday", "3 dec 4 dec", '"3 dec" "4 dec 20:00"', "3 dec when:friday", "M-1 friday"):
+        await ana.send(f"/meeting move {words}")
+        assert await list_starts(world) == ["04 20:00", "12 10:00"], words
+        await ana.click("Undo")
+
+
+async def test_other_dates_name_no_meeting(ana: Actor) -> None:
+    for line in (
+        '/agenda add "Plans for thursday"',
+        '/agenda add "End of year"',
+        "/agenda add Thursday social | Budget",
+        "/meeting edit friday",
+        "/meeting edit thursday 15:00",
+    ):
+        assert "Which meeting" in (await ana.send(line, expect="prompt")).text, line
+
+
+async def test_day_without_a_meeting_is_neither_a_reason_nor_a_title(ana: Actor) -> None:
+    for line in (
+        '/meeting cancel "4 dec"',
+        '/meeting cancel "3 dec 10:00" "Holiday"',
+        '/agenda add "4 dec"',
+        '/meeting edit "4 dec" "5 dec 10:00"',
+        "/meeting edit friday link:Hotel",
+    ):
+        assert (await ana.send(line, expect="refusal")).error_code is ErrorCode.NOT_FOUND, line
+
+
+async def test_day_is_in_the_typists_time_zone(ana: Actor) -> None:
+    await ana.send("/settings zone:Asia/Tokyo")
+    await ana.send("/apologies 3 dec", expect="refusal")
+    await ana.send("/apologies 4 dec")
+
+
+async def test_caller_chooses_among_the_meetings_of_a_day(world: World, ana: Actor) -> None:
+    await ana.send('/meet "Board" thursday 10:00')
+    assert "Retreat" not in (await ana.send('/meeting cancel thursday "Holiday"', expect="prompt")).text
+    await ana.click("M-3 Board, Thu 3 Dec, 10:00")
+    assert await list_starts(world) == ["03 20:00", "12 10:00"]
+    assert "M-1" in (await ana.send("/apologies thursday")).text
+
+
+async def test_caller_chooses_between_two_readings_of_a_date(ana: Actor) -> None:
+    await ana.send("/apologies 03/12", expect="refusal")
+    assert "M-1" in (await ana.click("3 December")).text
+
+
+async def test_organizer_is_offered_to_skip_a_later_date(world: World, ana: Actor) -> None:
+    assert "Skip" not in (await world.get_actor("ben").send("/apologies 10 dec", expect="refusal")).text
+    await ana.send("/meeting cancel 10 dec", expect="refusal")
+    await ana.click("Skip Thu 10 Dec, 20:00: Call")
+    assert await list_starts(world) == ["03 20:00", "12 10:00"]
+    await world.advance(days=3)
+    assert await list_starts(world) == ["12 10:00", "17 20:00"]
+
+
+async def test_notes_and_attendance_look_backwards(world: World, ana: Actor) -> None:
+    await world.advance(days=3)
+    for day in ("thursday", "last thursday", "yesterday", "3 dec", "Thu 3 Dec", "the 3rd"):
+        assert "M-1" in (await ana.send(f'/minutes add {day} "We met."')).text, day
+    assert "M-1" in (await ana.send("/meeting rsvp thursday present")).text
+    assert "M-1" in (await ana.send("/minutes thursday")).text
+    assert "M-3" in (await ana.send("/apologies thursday")).text
+
+
+async def test_only_upcoming_meeting_is_not_assumed_for_an_unclear_line(ana: Actor) -> None:
+    await ana.send("/meeting cancel M-2 confirmed:yes")
+    await ana.send("/meeting rsvp apologies")
+    for line in ("/meeting rsvp present", "/meeting rsvp apologies friday", "/agenda add 10 dec Budget | Venue"):
+        await ana.send(line, expect="prompt")
