@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from datetime import datetime
+from operator import attrgetter
 from typing import NamedTuple
 
 from bot.ids import ParticipantNumber
 from commands.rotation.domain.confirmation import has_plain_role
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import Turn, TurnAssignment
+from storage.rotation.turns import Turn, TurnAssignment, TurnStatus
 
 
 class DoubleRole(NamedTuple):
@@ -56,6 +57,14 @@ def list_double_roles(turns: Iterable[Turn], candidates: Iterable[Turn], now: da
         for holder in turn.holders
         for other in list_simultaneous_turns(turn, by_holder[holder.participant_number], now)
     ]
+
+
+def list_offered_double_roles(turns: Iterable[Turn], now: datetime) -> list[DoubleRole]:
+    """List the double roles among a group's offered and running turns, each under the turn that starts later."""
+    offered = [turn for turn in turns if turn.state in (TurnStatus.ASSIGNED, TurnStatus.RUNNING)]
+    position = attrgetter("starts_at", "rotation_id")
+    doubles = list_double_roles(offered, offered, now)
+    return [double for double in doubles if position(double.turn) > position(double.other)]
 
 
 def find_coinciding_lists(newer: Rotation, unfinished: Sequence[Turn], now: datetime) -> CoincidingLists | None:

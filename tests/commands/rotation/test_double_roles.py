@@ -80,3 +80,35 @@ async def test_coordinator_hears_once_that_lists_which_0_5_0_kept_apart_coincide
     assert sum(SHIFT in text for text in messages) == 1
     await ana.click(SHIFT)
     assert "both" not in (await ana.send("/rotation show")).text
+
+
+async def test_coordinator_hears_once_of_a_double_role_that_a_refusal_causes(world: World) -> None:
+    _, ben, cleo, _ = await create_pair(world, "monday", PEOPLE, "@cleo, @ana, @ben")
+    await world.advance(days=1)
+    await ben.send("/rotation decline T-1")
+
+    first = await world.advance(days=2)
+    await cleo.send("/rotation accept T-1")
+    later = await world.advance(days=5)
+
+    assert sum("cleo is both" in text for text in first.list_dms("ana")) == 1
+    assert "Two roles at once" not in "".join([*later.list_dms("ana"), *first.list_dms("ben")])
+
+
+async def test_coordinator_hears_that_shifted_lists_coincide_again(world: World) -> None:
+    ana, *_ = await create_pair(world, "monday", PEOPLE)
+    await ana.click(SHIFT)
+    await world.advance(hours=2)
+    await ana.send('/rotation skip R-2 "14 december"')
+
+    messages = "".join((await world.advance(days=15)).list_dms("ana"))
+
+    assert messages.count(SHIFT) == 1
+    assert "Two roles at once" not in messages
+
+
+async def test_volunteer_learns_of_their_other_role_and_that_they_may_give_way(world: World) -> None:
+    _, ben, *_ = await create_pair(world, "monday", PEOPLE, "@cleo, @dan, @ben")
+    assert "also host" in (await ben.send("/volunteer R-2")).text
+    await ben.send("/rotation show R-2")
+    assert "gives way" in (await ben.click("Explain turn order")).text
