@@ -156,6 +156,14 @@ async def test_mentioned_user_is_kept_when_editing_in_a_modal(slack: FakeSlack, 
     assert await submit(view) == "Added: Dan (civil society)"
 
 
+async def test_meeting_form_changes_the_series_only_if_its_box_is_ticked(ana: SlackUser) -> None:
+    await ana.run_command('meet "Call" "every thursday 14:00" link:Office')
+    reply = await ana.submit_modal(await ana.open_modal("meeting edit M-1"), {"link": "Hotel"})
+    assert "Later meetings keep the location “Office”." in reply.text
+    reply = await ana.submit_modal(await ana.open_modal("meeting edit M-1"), {"about": "Plenary", "+series": "series"})
+    assert "Later meetings now have the subject “Plenary”." in reply.text
+
+
 # Failures
 
 

@@ -42,6 +42,17 @@ async def test_event_is_updated_and_deleted_with_its_meeting(simulation: Simulat
     assert not list_events(simulation)
 
 
+async def test_event_of_a_later_meeting_takes_only_the_ticked_edit(simulation: Simulation) -> None:
+    ana = await schedule_meeting(simulation)
+    await ana.run_line('meeting edit M-1 "every friday 14:00"')
+    await ana.submit_modal(await ana.run_line("meeting edit M-1"), link="Hotel")
+    await ana.submit_modal(await ana.run_line("meeting edit M-1"), about="Plenary", **{"+series": "series"})
+    await ana.run_line("meeting cancel M-1 'Too few can come'")
+    await ana.run_line('meeting edit M-2 "friday 4 december 16:00"')
+    (event,) = list_events(simulation)
+    assert (event["name"], event["entity_metadata"]["location"]) == ("Plenary", LINK)
+
+
 async def test_missing_event_permission_is_named_in_the_inbox(simulation: Simulation) -> None:
     simulation.deny_permissions(simulation.env.backend.bot_user.id, fake_permissions.CREATE_EVENTS)
     # SimCord asks only for the older permission, Manage Events.

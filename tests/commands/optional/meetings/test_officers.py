@@ -71,3 +71,30 @@ async def test_approved_minutes_keep_their_officers_until_one_is_erased(world: W
     assert "Chaired by dan." in await read_minutes(ana)
     await world.get_actor("dan").send("/privacy erase confirmed:yes")
     assert "Chaired by participant 4." in await read_minutes(ana)
+
+
+@pytest.mark.parametrize("line", ["/member leave confirmed:yes", "/privacy erase confirmed:yes"])
+async def test_former_member_is_named_only_for_meetings_that_had_begun(world: World, ana: Actor, line: str) -> None:
+    for short_id in ("M-1", "M-2"):
+        await ana.send(f"/meeting edit {short_id} chair:@dan notes:@dan")
+    await world.get_actor("dan").send(line)
+    await world.advance(days=7)
+    assert "Chaired by" in await read_minutes(ana)
+    later = await read_minutes(ana, "M-2")
+    assert "Chaired by" not in later
+    assert "Notes by" not in later
+
+
+async def test_chair_stays_named_when_their_memberships_are_merged(world: World, ana: Actor) -> None:
+    await ana.send("/member import Eva, government")
+    await world.get_actor("eva").send("/join government")
+    await ana.send("/meeting edit M-2 chair:@eva")
+    await ana.send("/inbox")
+    await ana.click("Confirm identity")
+    assert "facilitator: eva." in (await ana.send("/meeting show M-2")).text.lower()
+
+
+async def test_absent_chair_is_pointed_out_only_when_named(world: World, ana: Actor) -> None:
+    await world.get_actor("dan").send("/apologies")
+    assert "listed as absent" in (await ana.send("/meeting edit chair:@dan")).text
+    assert "listed as absent" not in (await ana.send("/meeting edit link:Hotel")).text
