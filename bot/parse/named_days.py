@@ -40,7 +40,9 @@ def is_named_day(phrase: str) -> bool:
 def split_leading_day(tokens: Sequence[Token]) -> tuple[Sequence[Token], Sequence[Token]]:
     """Split the unquoted words with which arguments begin into the longest named day, if any, and the rest."""
     words = [*takewhile(lambda token: not (token.is_quoted or token.name), tokens)]
-    lengths = range(min(len(words), MAX_WORDS_PER_VALUE), 0, -1)
+    # `friday by a week` postpones Friday's meeting. As one date, it would be the Friday after.
+    limit = next((index for index, word in enumerate(words) if word.raw == "by"), len(words))
+    lengths = range(min(limit, MAX_WORDS_PER_VALUE), 0, -1)
     ends = [length for length in lengths if is_named_day(join_tokens_as_typed(words[:length]))]
     # In `3 dec 4 dec`, the 4 is not an hour.
     clean_ends = (end for end in ends if not words[end:] or is_named_day(join_tokens_as_typed(words[end:])))

@@ -31,6 +31,9 @@ async def test_day_stands_in_for_the_id(ana: Actor) -> None:
         "/apologies meeting:2026-12-03",
         "/meeting rsvp december 3rd yes",
         '/agenda add 3 december "12 december"',
+        '/agenda add to thursday "Budget"',
+        "/agenda edit 3 dec 2 position:1",
+        "/agenda remove thursday 1",
         "/agenda thursday",
         "/agenda 3 dec",
         '/meeting edit "3 dec" link:Hotel',
@@ -40,7 +43,14 @@ async def test_day_stands_in_for_the_id(ana: Actor) -> None:
 
 
 async def test_first_day_is_the_meeting_and_the_second_its_new_time(world: World, ana: Actor) -> None:
-    for words in ("thursday to friday", "3 dec 4 dec", '"3 dec" "4 dec 20:00"', "3 dec when:friday", "M-1 friday"):
+    for words in (
+        "thursday to friday",
+        "thursday by 1 day",
+        "3 dec 4 dec",
+        '"3 dec" "4 dec 20:00"',
+        "3 dec when:friday",
+        "M-1 friday",
+    ):
         await ana.send(f"/meeting move {words}")
         assert await list_starts(world) == ["04 20:00", "12 10:00"], words
         await ana.click("Undo")
@@ -61,11 +71,18 @@ async def test_day_without_a_meeting_is_neither_a_reason_nor_a_title(ana: Actor)
     for line in (
         '/meeting cancel "4 dec"',
         '/meeting cancel "3 dec 10:00" "Holiday"',
+        "/meeting cancel 4 dec, too few can come",
+        "/meeting cancel friday because of the strike",
         '/agenda add "4 dec"',
         '/meeting edit "4 dec" "5 dec 10:00"',
         "/meeting edit friday link:Hotel",
     ):
         assert (await ana.send(line, expect="refusal")).error_code is ErrorCode.NOT_FOUND, line
+
+
+async def test_day_after_a_title_does_not_cancel_another_call_at_once(world: World, ana: Actor) -> None:
+    await ana.send('/meeting cancel "Call" "10 dec"', expect="prompt")
+    assert await list_starts(world) == ["03 20:00", "12 10:00"]
 
 
 async def test_day_is_in_the_typists_time_zone(ana: Actor) -> None:
@@ -101,6 +118,7 @@ async def test_notes_and_attendance_look_backwards(world: World, ana: Actor) -> 
     for day in ("thursday", "last thursday", "yesterday", "3 dec", "Thu 3 Dec", "the 3rd"):
         assert "M-1" in (await ana.send(f'/minutes add {day} "We met."')).text, day
     assert "M-1" in (await ana.send("/meeting rsvp thursday present")).text
+    assert "M-1" in (await ana.send('/minutes remove thursday 2 "Said twice"')).text
     assert "M-1" in (await ana.send("/minutes thursday")).text
     assert "M-3" in (await ana.send("/apologies thursday")).text
 
