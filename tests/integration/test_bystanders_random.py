@@ -25,6 +25,7 @@ from tests.support.scenarios.groups import create_group
 MEMBERS = {"ana": "government", "ben": "private sector", "cleo": "civil society", "dan": "civil society"}
 LATECOMERS = ("hana", "ivo")
 """Strangers who take part in decisions, in both histories."""
+ADDED = ("jo", "kim", "lea", "max")
 BYSTANDERS = ("xia", "yan", "zed")
 PROPOSALS = (
     '/poll "Motion {}?"',
@@ -97,6 +98,8 @@ async def play_history(database: Path, seed: int, *, has_bystanders: bool) -> li
         for step in range(STEP_COUNT):
             if has_bystanders:
                 await act_as_bystander(world, for_bystanders, step)
+            if step == 2:  # They get other participant numbers than without bystanders, and only the lot orders them.
+                await ana.send("/member import " + " | ".join(f"@{name}, technical community" for name in ADDED))
             await act_as_member(world, for_members, step)
             states.append(await world.read_db(read_decisions_and_turns))
         await world.advance(days=15)

@@ -44,6 +44,7 @@ def ask_question(ctx: Context, command: AskQuestion) -> Reply:
     join_prompt=JoinPrompt(
         Text("Only members can answer."), Text("Your answer will be posted once your membership is approved.")
     ),
+    joins_at_once=True,
 )
 def answer_question(ctx: Context, command: AnswerQuestion) -> Reply:
     """Post or replace the caller's answer."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.addresses import AccountRef
-from bot.framework.events import MemberLeft, PlaceholderMembershipClaimed
+from bot.framework.events import MemberLeft, MembersChanged, PlaceholderMembershipClaimed
 from bot.ids import PersonId
 from commands.common.context import Context
 from commands.common.offices import office_changes
@@ -36,6 +36,8 @@ def _merge_people(ctx: Context, old_person_id: PersonId, new_person_id: PersonId
         group_ctx = presence.make_context_for_group(ctx, new_member.group_id)
         memberships.end_membership(tx, new_member.id, group_ctx.now)
         office_changes.merge_offices(group_ctx, new_member, old_member)
+        if old_member.is_non_voting_member:  # A vote can only move to somebody who is on the roll.
+            group_ctx.emit_event(MembersChanged((old_member.participant_number,)))
         group_ctx.emit_event(PlaceholderMembershipClaimed(new_member.participant_number, old_member.participant_number))
         group_ctx.emit_event(MemberLeft(new_member.participant_number))
     merging.merge_and_delete_person(tx, old_person_id, new_person_id)

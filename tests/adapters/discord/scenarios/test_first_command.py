@@ -77,3 +77,21 @@ async def test_incomplete_command_outlasts_a_mistake_in_the_groups_form(simulati
 async def test_somebody_who_may_not_create_a_group_is_told_who_may(simulation: Simulation) -> None:
     refusal = await simulation.add_user("ben").run_line('remind "Send the agenda" tomorrow')
     assert "manage this channel" in refusal.text
+
+
+async def test_stranger_posts_a_quick_poll_from_the_form_without_a_vote(simulation: Simulation) -> None:
+    ana, ben = simulation.add_user("ana", can_manage_channels=True), simulation.add_user("ben")
+    await start_with(ana, "poll open", question="Drinks?", options="Tea, Coffee")
+    form = await ben.click("Quick poll", (await ben.run_line("poll")).data)
+    preview = await ben.submit_modal(form, question="Lunch?", options="Pizza\nSalad")
+    assert "non-voting member" in (await ben.click("Post poll", preview.data)).text
+
+
+async def test_forms_tell_only_members_who_cannot_be_reached(simulation: Simulation) -> None:
+    ana, ben = simulation.add_user("ana", can_manage_channels=True), simulation.add_user("ben")
+    await start_with(ana, "poll open", question="Drinks?", options="Tea, Coffee")
+    await ana.run_line("member import Kaja Petersen, government")
+    for person in (ana, ben):
+        form = await person.click("Vote", (await person.run_line("poll")).data)
+        assert ("Kaja" in (await person.submit_modal(form, question="Hire Sam?")).text) is (person is ana)
+        assert ("Kaja" in str((await person.run_line("action add")).data)) is (person is ana)

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
+from adapters.console.users import make_console_account
 from bot.domain.members import Role
 from bot.errors import ErrorCode
 from commands.polls.selectors.quorum import count_quorum_base
@@ -12,6 +15,7 @@ from storage.members.memberships import Member
 from storage.polls import voter_rolls
 from storage.rotation import turns
 from tests.support.harness import World
+from tests.support.scenarios.elections import OPEN_ELECTION_LINE, nominate_selves
 
 
 async def start(world: World, options: str = "") -> None:
@@ -65,6 +69,7 @@ async def test_everyday_acts_give_no_vote(world: World) -> None:
         ("zed", '/consensus "Hire Sam?"'),
         ("zed", "/join civil society"),
         ("ana", "/member add @zed"),
+        ("ana", "/member approve @zed"),
         ("ana", "/member add @zed government"),
         ("ana", "/member import @zed, government"),
         ("ana", "/member add @zed role:facilitator until:2028-01-01"),
@@ -213,6 +218,8 @@ async def test_whoever_a_coordinator_adds_is_a_voter(world: World, line: str, la
     [
         ("/action add", {"text": "Order cake"}),
         ("/reminder add", {"text": "Dentist", "when": "tomorrow"}),
+        ("/poll open", {"question": "Drinks?", "options": "Tea\nCoffee"}),
+        ("/poll ask", {"question": "Any news?"}),
         ("/vote P-1", {"choice": "Salad"}),
     ],
 )
@@ -235,7 +242,9 @@ async def test_one_button_gives_the_vote_and_undo_takes_it_back(world: World, li
     await ana.click(label)
     assert (await read_member(world, "zed")).is_voter
     await ana.click("Undo")
-    assert (await read_member(world, "zed")).is_non_voting_member
+    zed = await read_member(world, "zed")
+    assert zed.is_non_voting_member
+    assert zed.is_new(world.now), "nobody vouches for them any more"
 
 
 async def test_coordinator_chooses_a_first_stakeholder_group_except_for_staff(world: World) -> None:
@@ -325,3 +334,72 @@ async def test_they_cannot_contest_a_decision(world: World, command: str) -> Non
     await ana.send('/agreed "Meet monthly" present:all')
     await world.advance(days=8)
     assert "Only voting members" in (await zed.send(f'/decision {command} D-1 "Wrong"', expect="refusal")).text
+
+
+async def test_written_answer_gives_no_vote(world: World) -> None:
+    await start(world)
+    ana, xia = world.get_actors("ana", "xia")
+    await ana.send('/poll ask "Any news?"')
+    await xia.submit_form(await xia.open_form("/answer P-2"), text="None")
+    assert (await read_member(world, "xia")).is_non_voting_member
+
+
+async def test_only_its_author_votes_in_a_secret_quick_poll_without_joining(world: World) -> None:
+    await start(world)
+    ana, xia, zed = world.get_actors("ana", "xia", "zed")
+    await xia.send('/poll "Drinks?" Tea, Coffee votes:secret')
+    await xia.send("/vote P-2 Tea")
+    await zed.send("/vote P-2 Tea", expect="refusal")
+    assert await count_voters(world) == 2
+    await world.advance(days=8)
+    assert "intact" in (await ana.send("/audit verify")).text
+
+
+@pytest.mark.parametrize(
+    ("name", "line"), [("zed", "/member leave"), ("ana", "/member remove @zed reason:Spam confirmed:yes")]
+)
+async def test_undoing_a_departure_gives_no_vote(world: World, name: str, line: str) -> None:
+    await start(world)
+    await world.get_actor(name).send(line)
+    await world.get_actor(name).click("Undo")
+    assert (await read_member(world, "zed")).is_non_voting_member
+
+
+async def test_election_makes_them_a_voter_and_not_staff(world: World) -> None:
+    await start(world)
+    ana, ben, zed = world.get_actors("ana", "ben", "zed")
+    await ana.send("/group modules on:elections")
+    await ana.send(OPEN_ELECTION_LINE.replace("coordinator seats:2", "facilitator"))
+    await nominate_selves(zed)
+    await world.advance(hours=1)
+    for voter in (ana, ben):
+        await voter.send("/vote P-3 yes")
+    await world.advance(hours=1)
+    elected = await read_member(world, "zed")
+    assert (elected.role, elected.is_voter) == (Role.FACILITATOR, True)
+
+
+async def test_listed_voter_who_first_answers_a_quick_poll_keeps_both_votes(world: World) -> None:
+    await start(world)
+    ana, kaja = world.get_actors("ana", "Kaja Petersen")
+    await ana.send("/member import Kaja Petersen, government")
+    await kaja.click("Salad", on="P-1")
+    await ana.send("/inbox")
+    await ana.click("Confirm identity")
+    assert (await read_member(world, "Kaja Petersen")).is_voter
+    assert "You voted Salad" in (await kaja.send("/poll show P-1")).text
+
+
+async def test_merging_with_a_voters_account_leaves_one_vote(world: World) -> None:
+    await start(world)
+    ana, xia = world.get_actors("ana", "xia")
+    await ana.send('/poll "Hire Sam?"')
+    await xia.send("/vote P-2 yes")
+    event = world.simulation.users.make_member_status_request("zed")
+    people = f"{make_console_account('zed')}|{make_console_account('xia')}"
+    await world.dispatch(replace(event, path="workspace renamed", arguments={"people": people}), expect="success")
+    assert await count_voters(world) == 3
+    await xia.send("/join civil society")
+    await xia.send("/vote P-2 no")
+    await world.advance(days=8)
+    assert "0 in favour and 1 against" in (await ana.send("/poll show P-2")).text
