@@ -27,7 +27,7 @@ class InviteeTopic(StrEnum):
 
     BINDING_POLL = "binding_poll"
     ENTERED_VOTE = "entered_vote"
-    """A vote was entered for them in a poll that has ended. Like a binding poll, it can use the reserve."""
+    """A vote was entered for them in a poll that has ended."""
     ACTION_ITEM = "action_item"
     TURN = "turn"
     REMINDER = "reminder"

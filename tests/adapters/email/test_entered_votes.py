@@ -7,11 +7,13 @@ import pytest
 from tests.support.harness import Actor
 from tests.support.scenarios.invitations import KAJA, send_invitations
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.scenarios.web_sessions import submit_command
 from tests.support.web.site import Site, get_email_text
 
 CLOSE = "/poll close P-1 confirmed:yes"
 CANCEL = '/poll cancel P-1 reason:"Too soon" confirmed:yes'
+REMOVE = '/member remove Amina reason:"Inactive" confirmed:yes'
+MARK_AWAY = '/member away who:Amina until:"in 100 days"'
+CLOSE_GROUP = "/group close confirmed:yes"
 
 
 async def enter_vote(ana: Actor, name: str = "Amina", options: str = "") -> None:
@@ -52,11 +54,43 @@ async def test_invitee_is_told_after_the_close(site: Site) -> None:
     assert "asks for your vote" not in notice
 
 
-async def test_absent_member_is_told_on_their_return(site: Site) -> None:
+async def test_invitee_is_told_the_vote_while_they_can_replace_it(site: Site) -> None:
+    ana = await create_web_group(site, is_public=False)
+    await send_invitations(site, ana, f"Kaja <{KAJA}>, civil society")
+    await enter_vote(ana, "Kaja")
+
+    (notice,) = await collect_notices(site, days=2)
+    assert "Your vote: Yes" in notice
+
+
+async def test_withdrawn_invitation_ends_all_emails(site: Site) -> None:
+    ana = await create_web_group(site, is_public=False)
+    await send_invitations(site, ana, f"Amina <{KAJA}>, civil society")
+    await enter_vote(ana)
+    await ana.send(REMOVE)
+    assert not await collect_notices(site, days=2)
+
+
+@pytest.mark.parametrize("lines", [[REMOVE], [MARK_AWAY], [CLOSE, REMOVE], [CLOSE, MARK_AWAY], [CLOSE, CLOSE_GROUP]])
+async def test_coordinator_cannot_prevent_the_notice(site: Site, lines: list[str]) -> None:
     ana = await create_web_group(site)
-    await submit_command(await add_web_member(site), "member away", until="in 20 days")
-    await enter_vote(ana, options='closes:"in 2 days"')
-    assert len(await collect_notices(site, days=25)) == 1
+    await add_web_member(site)
+    await enter_vote(ana)
+    for line in lines:
+        await ana.send(line)
+
+    (notice,) = await collect_notices(site, minutes=10)
+    assert "Your vote: Yes" in notice
+    assert not await collect_notices(site, days=10)
+
+
+async def test_removed_member_is_not_sent_a_later_question(site: Site) -> None:
+    ana = await create_web_group(site)
+    await add_web_member(site)
+    await enter_vote(ana)
+    await ana.send(REMOVE)
+    await ana.send('/poll edit P-1 question:"Sue her?" confirmed:yes')
+    assert not await collect_notices(site, days=10)
 
 
 async def test_notice_outlasts_an_outage_during_which_the_poll_closes(site: Site) -> None:

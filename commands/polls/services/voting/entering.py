@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from bot.domain.delivery_log import Speed
 from bot.errors import CommandError, permission_denied_error
 from bot.framework.params import PersonRef
 from bot.i18n import Text
@@ -11,7 +10,7 @@ from commands.common.delivery import forecast
 from commands.polls import permissions
 from commands.polls.commands.voting import CastVote
 from commands.polls.domain.votes import BallotPaper, VoteEntered, VoteReceipt
-from commands.polls.selectors.forecasts import get_vote_policy
+from commands.polls.selectors.forecasts import get_entered_vote_policy
 from commands.polls.services.voting import admission, ballot_box, parsing
 from storage.account import delivery_log, linking
 from storage.polls import exclusions, voters
@@ -33,10 +32,8 @@ def enter_vote(ctx: Context, command: CastVote, member: PersonRef) -> VoteReceip
     parsing.require_reason(paper.poll, vote)
     ballot_box.record_vote(ctx, paper, vote)
     delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
-    policy = get_vote_policy(paper.poll)
-    planned = forecast.make_forecast(
-        ctx, [member.person_id], policy.with_speed(Speed.AT_ONCE), deadline=paper.poll.closes_at, is_repeat=True
-    )
+    policy = get_entered_vote_policy(paper.poll)
+    planned = forecast.make_forecast(ctx, [member.person_id], policy, deadline=paper.poll.closes_at, is_repeat=True)
     return VoteReceipt(paper.poll, paper.voter, VoteEntered(member.name, vote.choice, planned))
 
 
