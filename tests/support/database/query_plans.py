@@ -39,6 +39,7 @@ FULL_SCAN_FUNCTIONS: Final = {
     "polls.secret_ballots.list_poll_keys_without_secret": "once, at the start, and after an outage of PostgreSQL",
     "services.verification.verify_all_groups": "an operator verifies every group",
     "services.demo.get_invitee_names": "only the demo runs it, on its own small database",
+    "services.demo.get_names_without_account": "once, when the demo's own small database is seeded",
     "engine.vault.delete_in_all_namespaces": "an account is erased",
     "engine.vault.delete_undecryptable": "an operator has lost the secret key",
 }
