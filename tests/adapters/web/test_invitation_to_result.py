@@ -35,7 +35,7 @@ async def follow_large_buttons(site: Site, page: Page) -> str:
     emails = site.mail_server.take_emails()
     for email in emails:
         await open_email(page, email)
-        for url in await page.locator(".button a").evaluate_all("links => links.map(link => link.href)"):
+        for url in await page.locator(".button a, .option a").evaluate_all("links => links.map(link => link.href)"):
             target = await site.make_client().get(url)
             assert "Answering for" in target.visible_text, email["Subject"]
             assert "Email me a link" not in target.visible_text, email["Subject"]
@@ -85,3 +85,14 @@ async def test_first_facilitator_is_told_what_the_role_is_for(site: Site, browse
     await site.world.advance(days=2)
     async with browser.open_page(width=390) as page:
         assert "opens polls" in await follow_large_buttons(site, page)
+
+
+async def test_email_with_several_items_has_no_button_that_needs_signing_in(site: Site, browser: Browser) -> None:
+    ana, _ = await add_coordinator_without_chat(site)
+    await ana.send("/member role Kaja facilitator")
+    await ana.send('/action "Book the room" who:Kaja')
+    await site.world.advance(days=2)
+    async with browser.open_page(width=390) as page:
+        text = await follow_large_buttons(site, page)
+    assert "For your information" in text
+    assert "opens polls" in text
