@@ -8,7 +8,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
-from itertools import islice
+from itertools import filterfalse, islice
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from bot.contracts.arguments import join_list, split_list
@@ -39,6 +39,7 @@ _MAX_MARKDOWN_LENGTH: Final = 1000
 _MAX_MARKDOWN_SYMBOLS: Final = 6000
 """The punctuation in one list that is read as Markdown. The parser's time grows with it."""
 _MAX_COLUMNS: Final = 300
+_MAX_UNUSED_MENUS: Final = 40
 MAX_QUOTED_LENGTH: Final = 30
 _LOOKAHEAD_LINES: Final = 100
 """How far to look for the heading, or for the end of a quoted cell."""
@@ -86,7 +87,7 @@ class PastedList(ABC):
         rows: The entries. Reading stops once there are more than `MAX_LIST_LINES`.
         heading: The cells of a table's heading. Empty for any other list.
         columns: The meaning of each column, which is "" while it is unknown or its answer is refused.
-        questions: A menu for each column that is used, unknown or answered, by index.
+        questions: The menus that set the columns' meanings, by index.
         skipped: The titles and other lines that are not entries, by line number.
     """
 
@@ -116,11 +117,7 @@ class PastedList(ABC):
         self._guesses = self._guess_columns() if self.heading else []
         self._answers = self._parse_answers(answers)
         self.columns = [*map(self._choose_meaning, range(len(self.heading)))]
-        self.questions = {
-            index: self._make_menu(index)
-            for index, guess in enumerate(self._guesses)
-            if guess != IGNORED_COLUMN or index in self._answers
-        }
+        self.questions = {index: self._make_menu(index) for index in self._list_menu_columns()}
 
     @abstractmethod
     def is_value(self, cell: str) -> bool:
@@ -349,6 +346,16 @@ class PastedList(ABC):
         """List the indexes of the columns that still need an answer."""
         return [index for index, meaning in enumerate(self.columns) if not meaning]
 
+    def _is_unused(self, index: int) -> bool:
+        """Return whether a column is ignored without a question, as an id is, and no answer says otherwise."""
+        return self._guesses[index] == self.columns[index] == IGNORED_COLUMN
+
+    def _list_menu_columns(self) -> list[int]:
+        """List the columns that get a menu. Of an export's many unused ones, only the first with values do."""
+        indexes = range(len(self.columns))
+        unused = (index for index in indexes if self._is_unused(index) and self.list_values(index))
+        return [*filterfalse(self._is_unused, indexes), *islice(unused, _MAX_UNUSED_MENUS)]
+
     def _make_menu(self, index: int) -> FormField:
         key = self._keys[index]
         choices = self._get_choices(index)
@@ -381,12 +388,12 @@ class PastedList(ABC):
         """Add the menus to a form. Unanswered ones come first, and `earlier_columns` keeps what does not fit."""
         if not self.questions:
             return form
-        answered = [field for index, field in sorted(self.questions.items()) if self.columns[index]]
+        # A chat's form has room for few menus, and the optional columns of a table tend to come last.
+        indexes = sorted(sorted(self.questions, reverse=not form.is_full), key=self._is_unused)
         fields = (
             *(field for index, field in self.questions.items() if not self.columns[index]),
             *form.remove_fields("columns").fields,
-            # A chat's form has room for few menus, and the optional columns of a table tend to come last.
-            *(answered if form.is_full else reversed(answered)),
+            *(self.questions[index] for index in indexes if self.columns[index]),
         )
         return replace(
             form,

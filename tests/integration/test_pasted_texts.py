@@ -416,6 +416,12 @@ def test_answer_about_a_column_beats_a_guess_but_not_another_answer(answers: str
     assert PastedMemberList(table, earlier, answers).columns == columns
 
 
+def test_column_that_is_ignored_without_a_question_has_a_menu_unless_it_is_empty() -> None:
+    pasted = PastedMemberList("Id,Name,Notes,Role\nReef,Kaja,,member")
+    assert [menu.value for menu in pasted.questions.values()] == ["name", "role", "ignore"]
+    assert not pasted.list_unknown_columns()
+
+
 def test_every_menu_offers_every_meaning_and_its_default_is_accepted() -> None:
     table = "Name,Role,Seat,Banned,Deleted\nKaja,member,observer,no,no"
     menus = PastedMemberList(table).questions.values()
@@ -432,6 +438,7 @@ def test_every_menu_offers_every_meaning_and_its_default_is_accepted() -> None:
         ("Max (Reef) | Industry | Uma <uma@a.example>", ["Industry"]),
         ("Name,Company | Max,Reef | Industry, | Uma,Pano", ["Industry"]),
         ("Max, Reef | Industry: | Uma, Pano | Fay", []),
+        ("Tea Forum | Industry | Max, Reef | Donors | Uma, Pano", ["Tea Forum", "Industry", "Donors"]),
         ("Chair: Fay | @ben | Max, Reef | Uma, Pano", []),
         ("Max | Fay | Uma, Pano", []),
     ],
