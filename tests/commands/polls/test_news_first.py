@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.support.harness import World
-from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
+from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group, publish_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, fetch_page_as, get_email_text
 
@@ -24,6 +26,51 @@ async def test_result_names_a_group_that_only_commented(world: World, rules: str
 
     assert len(results) >= 3, "the announcement, the proposer's message and the digest"
     assert [post for post in results if "private sector" not in post.partition("Passed")[2].lower()] == []
+
+
+@pytest.mark.parametrize("is_public", [False, True])
+async def test_small_group_without_a_vote_is_named_only_to_members(site: Site, is_public: bool) -> None:
+    *voters, dan = await create_group(site.world, name="Harmattan", members=MEMBERS, charter="balanced")
+    await publish_group(voters[0])
+    amina = await add_web_member(site)
+    if not is_public:
+        await voters[0].send("/group settings public:no")
+        await site.world.advance(days=3)
+    await voters[0].send('/consensus "Adopt it?"')
+    for voter in voters:
+        await voter.send("/vote P-1 agree")
+    await amina.click("Agree", await amina.get("/harmattan/P-1"))
+    await dan.send('/comment P-1 "We have serious doubts."')
+
+    await site.world.advance(days=21)
+
+    emails = [" ".join(get_email_text(email).split()) for email in site.mail_server.take_emails()]
+    result, digest = (text for text in emails if "Passed" in text)
+    assert "No vote was counted for private sector" in digest
+    assert ("No vote was counted for private sector" in result) != is_public, "people forward a public result"
+    if is_public:
+        page = (await site.make_client().get("/harmattan/P-1")).visible_text
+        assert "Passed" in page
+        assert "No vote" not in page
+        assert "groups voting" not in page
+
+
+async def test_secret_result_does_not_show_whose_vote_was_withdrawn_or_voided(world: World) -> None:
+    *voters, dan = await create_group(world, members=MEMBERS)
+    for short_id in ("P-1", "P-2"):
+        await voters[0].send(f'/poll "Adopt {short_id}?" votes:secret binding:yes')
+    for line in ("/vote P-1 no", "/vote P-1 withdraw", "/vote P-1 no"):
+        await dan.send(line)
+    for short_id in ("P-1", "P-2"):
+        await voters[0].send(f'/poll edit {short_id} text:"From June." confirmed:yes')
+        for voter in voters:
+            await voter.send(f"/vote {short_id} yes")
+
+    posts = "\n".join((await world.advance(days=14)).posts)
+
+    first, second = (re.findall(rf"Adopt {short_id}\?\W+(Passed.*)", posts) for short_id in ("P-1", "P-2"))
+    assert first == second
+    assert "private sector" in "".join(first).lower()
 
 
 @pytest.mark.parametrize(
@@ -53,6 +100,18 @@ async def test_blocked_page_gives_its_deadline_block_and_needs_once(world: World
     assert [page.count(text) for text in ("Closes", "blocks this proposal", "3 more stakeholder groups")] == [1, 1, 1]
     assert "is open" not in page
     assert "To pass" not in page
+
+
+async def test_blocked_page_gives_a_visitor_its_deadline_and_block_once(site: Site) -> None:
+    ana, _, cleo, _ = await create_group(site.world, name="Harmattan", members=MEMBERS, charter="balanced")
+    await publish_group(ana)
+    await ana.send('/consensus "Adopt it?" closes:2026-12-18')
+    await cleo.send('/object P-1 "Too soon"')
+
+    page = (await site.make_client().get("/harmattan/P-1")).visible_text
+
+    assert [page.count(text) for text in ("18 Dec", "blocks this proposal", "To pass")] == [1, 1, 1]
+    assert "is open" not in page
 
 
 async def test_chosen_time_comes_before_a_result_and_keeps_its_reminder(site: Site) -> None:
