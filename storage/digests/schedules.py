@@ -136,6 +136,21 @@ def list_issues_by_number(session: Session, digest: DigestSchedule) -> dict[int,
     return {digest.issue_count - age: issue for age, issue in enumerate(session.exec(query))}
 
 
+def has_issue_between(session: Session, group_id: int, start: datetime, end: datetime) -> bool:
+    """Return whether a group's coordinators had an issue after `start`, and up to `end`."""
+    query = (
+        select(DigestIssue.key)
+        .join(DigestSchedule)
+        .where(
+            DigestSchedule.group_id == group_id,
+            DigestSchedule.audience == ScheduleAudience.COORDINATORS,
+            DigestIssue.period_end > start,
+            DigestIssue.period_end <= end,
+        )
+    )
+    return session.exec(query.limit(1)).first() is not None
+
+
 def purge_issues(session: Session, digest_id: int, before: datetime) -> None:
     """Delete a digest's issues whose period ended before a given time."""
     expired = col(DigestIssue.digest_id) == digest_id, col(DigestIssue.period_end) < before

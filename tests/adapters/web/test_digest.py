@@ -67,6 +67,11 @@ async def test_link_of_a_digest_without_an_issue_keeps_its_period(site: Site, am
     assert "Adopt" in (await amina.get(f"/harmattan/digest{query}")).visible_text
 
 
+async def test_digest_reaches_back_about_a_year_at_most(amina: WebClient) -> None:
+    for start in ("0", "0001-01-01T00:00:00%2B23:00"):
+        assert "Nov 2025 to" in (await amina.get(f"/harmattan/digest?since={start}")).visible_text
+
+
 async def test_issue_keeps_a_record_that_has_since_become_final(site: Site, amina: WebClient) -> None:
     await site.world.advance(days=1)
     await site.world.get_actor("ana").send('/agreed "Rent the hall" present:all')

@@ -172,6 +172,31 @@ async def test_record_that_was_undone_is_not_counted(world: World) -> None:
     assert reader.count_decisions("recorded") == 1
 
 
+@pytest.mark.postgres
+@pytest.mark.parametrize(("schedule", "age"), [("every day", 0), ("every day", 1), ("every wednesday", 0)])
+async def test_record_that_is_restored_after_a_digest_returns_and_counts_once(
+    world: World, schedule: str, age: int
+) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(f'/digest schedule "{schedule} 8:45"')
+    await ana.send('/agreed "Rent the hall" present:all')
+    reader = Reader(ana)
+    await reader.wait(age)
+    await world.advance(hours=23, minutes=30)
+    await ana.send('/poll cancel P-1 "A mistake." confirmed:yes')
+    (digest,) = (await world.advance(minutes=30)).list_dms("ana")
+    assert "Cancelled" in digest
+    assert "decision recorded" not in digest
+    reader.digests.clear()
+
+    await ana.send("/poll reopen P-1")
+    await reader.wait(8)
+
+    assert "".join(reader.digests).count("Rent the hall") == 1
+    assert reader.count_decisions("recorded") == 1
+
+
+@pytest.mark.postgres
 async def test_outcome_that_changes_after_a_challenge_is_one_decision(world: World) -> None:
     ana, _, cleo, _ = await create_group(world, charter="ietf-rough-consensus")
     await ana.send('/consensus "Adopt the draft?" closes:"in 14 days"')
