@@ -60,8 +60,10 @@ async def test_guides_are_accessible_on_a_phone(site: Site, browser: Browser) ->
 
 
 async def test_every_browser_path_in_the_guides_works(site: Site) -> None:
-    """Click the bold labels of each instruction in order."""
+    """Click the bold labels of each instruction in order, and find the fields that it then names."""
     await (six := EmailUpdatesGroup(site)).create()
+    await six.submit_as_ana("group settings", stakeholders="government | civil society")
+    await six.submit_as_ana("member move", who="Ben", stakeholder="government")
     ana = await sign_in(site, await request_link(site, "ana@coast.example"))
     text = "".join(guide.read_text("utf-8") for guide in sorted(DOCS_DIR.glob("how-to/*.md")))
     instructions = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
@@ -72,18 +74,26 @@ async def test_every_browser_path_in_the_guides_works(site: Site) -> None:
         page = await ana.click(label, page)
     await site.world.advance(hours=49)
     for instruction in instructions:
-        visitor = six.clients["Ben"] if "Leave group" in instruction else ana
+        visitor = six.clients["Ben"] if "your name in the list" in instruction else ana
         page = await visitor.get("/coastal-data-wg")
         named = instruction.replace("the person's name", "**Ben**").replace("your name in the list", "**Ben**")
         if "your name in the sidebar" in instruction:
             page = await visitor.get("/account")
-        for label in re.findall(r"\*\*(.+?)\*\*", named):
+        if "Open the poll" in instruction:  # It is opened only now, because it keeps the group from being closed.
+            await six.submit_as_ana("poll open", question="Adopt the plan?")
+            page = await visitor.get("/coastal-data-wg/P-2")
+        clicks, *form_steps = re.split(r"\. (?:Under|Choose) ", re.sub(r"\(or .+?\)", "", named))
+        for label in re.findall(r"\*\*(.+?)\*\*", clicks):
+            if re.search(rf"<summary>\s*(?:<span[^>]*>)?{re.escape(label)}\s*<", page.html_without_icons):
+                continue  # A folded section is already on the page.
             if re.search(rf"popovertarget=[^>]*>\s*{re.escape(label)}\s*</button>", page.html_without_icons):
                 continue  # A menu's entries are already on the page.
             # A member's own name is also in the sidebar, where it leads to their account.
             row = re.search(rf'<a class="title" href="([^"]+/members/\d+)">.*>{re.escape(label)}<', page.text)
             page = await visitor.get(row[1]) if row else await visitor.click(label, page)
             assert page.status == 200, (instruction, page.visible_text)
+        for label in re.findall(r"\*\*(.+?)\*\*", " ".join(form_steps)):
+            assert label in page.visible_text, instruction
 
 
 async def test_sidebar_follows_the_index_and_marks_the_current_guide(site: Site) -> None:
