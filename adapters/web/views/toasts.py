@@ -38,7 +38,7 @@ class Toast:
 def make_toast(reply: Reply, audit_description: Text | None, row_id: str) -> Toast:
     """Make a toast of a reply's first sentence, or else of the description of its audit entry, whichever is short.
 
-    A reply that begins by saying when something will happen is kept, because no page shows that time.
+    A reply that begins by saying who will be notified, or when, is kept, because no page shows that.
     """
     blocks = [block for block in reply.blocks if isinstance(block, Heading | Paragraph | StatusLine)]
     openings = [block.label or block.text if isinstance(block, StatusLine) else block.text for block in blocks[:1]]
@@ -53,7 +53,9 @@ def make_toast(reply: Reply, audit_description: Text | None, row_id: str) -> Toa
 
 def _is_promise(text: TextArg) -> bool:
     opening = _find_opening(text)
-    return isinstance(opening, Text) and opening.source.endswith(" by {time}.")
+    return isinstance(opening, Text) and opening.source.endswith(
+        (" by {time}.", " will be reminded.", " will be notified.")
+    )
 
 
 def _find_short_opening(text: TextArg | None) -> LazyText | None:
