@@ -149,14 +149,11 @@ def test_tie_lists_leading_options() -> None:
     assert (verdict.reason, verdict.option_totals) == (ResultReason.TIE, (("#1", 2), ("#2", 2)))
 
 
-def test_ranked_verdict_lists_options_in_order() -> None:
+def test_run_off_verdict_lists_only_its_winner() -> None:
     verdict = get_verdict(
         PollRules(VotingMethod.RANKED), *make_counts(civil={"#2>#3": 3, "#3>#1": 1}, private={"#1>#3": 2})
     )
-    assert (verdict.reason, verdict.option_totals) == (
-        ResultReason.WON_BY_RANKING,
-        (("#2", None), ("#1", None), ("#3", None)),
-    )
+    assert (verdict.reason, verdict.option_totals) == (ResultReason.WON_BY_RANKING, (("#2", None),))
     assert verdict.winner_count == 1
 
 
