@@ -343,7 +343,7 @@ async def test_permission_is_checked_again_on_submission(sample_world: World, sa
     form = await ben.open_form("/tea brew 2")
     await sample_world.app.store.write(lambda tx: remove_member(tx, "ben"))
     result = await ben.submit_form(form, title="Morning", expect="refusal")
-    assert result.error_code is ErrorCode.NOT_ALLOWED
+    assert result.error_code is ErrorCode.INCOMPLETE, "he is asked to join first"
     assert "tea.brewed" not in await list_sample_audit_kinds(sample_world)
 
 

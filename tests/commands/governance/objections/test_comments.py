@@ -34,8 +34,9 @@ async def open_last_call(world: World) -> list[Actor]:
     return [*members, world.get_actor("zoe")]
 
 
-async def test_outsider_cannot_comment_on_a_proposal(world: World) -> None:
+async def test_outsider_cannot_comment_on_a_proposal_if_joining_needs_approval(world: World) -> None:
     ana, *_, zoe = await open_last_call(world)
+    await ana.send("/group settings joining:approved")
     await zoe.send(COMMENT_COMMAND, expect="refusal")
     assert "Clocks drift" not in (await ana.send("/comment list P-1")).text
 
