@@ -131,7 +131,6 @@ def create_environment(*packages: str) -> Environment:
         undefined=StrictUndefined,
         finalize=_finalize_output,
         trim_blocks=True,
-        lstrip_blocks=True,
         auto_reload=False,
         bytecode_cache=_TemplateCache(),
     )
