@@ -11,8 +11,7 @@ from datetime import datetime
 from email import message_from_bytes
 from email.message import EmailMessage
 from email.policy import default
-from functools import lru_cache
-from html import unescape
+from functools import cached_property, lru_cache
 from http import HTTPStatus
 from typing import Any, Protocol
 
@@ -39,16 +38,11 @@ from storage.services.database_vault import DatabaseVault
 from storage.session import UnitOfWork
 from tests.support.harness import START, TIMEOUT_SECONDS, Actor, AppUnderTest, World
 from tests.support.processes.program import get_free_port
+from tests.support.web.dom import Element, parse_html
 
 SECRET = "a-secret-of-more-than-thirty-two-letters"
 _FREE_PORTS: list[tuple[int, int]] = []
 """The ports of closed sites. Reusing an address lets the next site restore a snapshot (see site_snapshot.py)."""
-_FIELD = re.compile(r'<input type="hidden" name="([^"]+)" value="([^"]*)">')
-_BUTTON = re.compile(
-    r'<button[^>]*name="([^"]+)" value="([^"]*)"[^>]*>(?:\s*<span class="grow"><bdi>|<span class="unseen">)?([^<]*)'
-)
-_INLINE_BUTTON = re.compile(r'<button[^>]*form="opens".*?</button>')
-_FORM = re.compile(r'<form[^>]*action="([^"]+)"[^>]*>(.*?)</form>', re.DOTALL)
 
 
 # No slots: aiosmtpd calls `inspect.getmembers`, which fails for such a dataclass on Python 3.11.2.
@@ -132,33 +126,30 @@ def get_email_link(email: EmailMessage) -> str:
     return match[0]
 
 
-@dataclass(slots=True)
+@dataclass
 class WebPage:
     """An HTTP response with helpers for reading its HTML."""
 
     status: int
     text: str
+    """The body as it was sent. Use it for files, and to check that a secret is nowhere in a page."""
     headers: Mapping[str, str]
     url: str = ""
 
-    @property
-    def visible_text(self) -> str:
-        """The text of the page's body, without tags and with whitespace collapsed.
+    @cached_property
+    def dom(self) -> Element:
+        """The parsed page."""
+        return parse_html(self.text)
 
-        Badges and quotations get the markers of plain text, so that a test can tell them from user text.
-        """
-        body = re.sub(r'<span class="avatar[^>]*>[^<]*</span>', "", self.text.partition("</head>")[2])
-        body = re.sub(r'<mark class="badge">(.*?)</mark>', r"⟦\1⟧", body)
-        body = re.sub(r'<small class="remark">\((.*?)\)</small>', r"⟦\1⟧", body)
-        body = re.sub(r"<q .*?</q>", lambda quote: quote[0].replace("<br>", " &gt; "), body)
-        body = re.sub(r"</?(?:strong|bdi|time|a|span|code)\b[^>]*>", "", body)
-        return " ".join(unescape(re.sub(r"<[^>]+>", " ", body)).split())
+    @cached_property
+    def visible_text(self) -> str:
+        """The text of the page's body, as `Element.text` describes it."""
+        return self.dom.text
 
     @property
     def toast(self) -> str:
         """The text of the page's toast, or "" if it has none."""
-        match = re.search(r'id="toast".*?<b class="grow">(.*?)</b>', self.text)
-        return unescape(match[1]) if match else ""
+        return "".join(self.dom.list_texts("#toast > b"))
 
     @property
     def html_without_icons(self) -> str:
@@ -173,20 +164,28 @@ class WebPage:
 
     def get_submission(self, label: str, **fields: str) -> tuple[str, dict[str, str]]:
         """Return the URL and form data that clicking a button would submit, with `fields` added."""
-        inline_buttons = "".join(
-            _INLINE_BUTTON.findall(self.html_without_icons)
-        )  # Inline buttons belong to the page's first form.
-        for action, form in _FORM.findall(self.text.replace("</form>", f"{inline_buttons}</form>", 1)):
-            hidden = {name: unescape(value) for name, value in _FIELD.findall(form)}
-            hidden |= {"keep": "yes"} if 'name="keep" value="yes" checked' in form else {}
-            for name, value, button_label in _BUTTON.findall(form):
-                if unescape(button_label) == label:
-                    formaction = re.search(rf'formaction="([^"]+)"[^>]*>{re.escape(button_label)}<', form)
-                    action = formaction[1] if formaction else action
-                    return action, {**hidden, name: unescape(value), **fields}
-            if f">{label}</button>" in form:
-                return action, {**hidden, **fields}
+        for form in self.dom.select("form[action]"):
+            buttons = form.select("button:not([form], [type=button])")
+            if form.node.id:
+                buttons += self.dom.select(f"button[form='{form.node.id}']")
+            if button := _find_by_label(buttons, label):
+                controls = form.select("input[type=hidden], input[name=keep][checked]")
+                if "name" in button.node.attrs:
+                    controls.append(button)
+                data = {control["name"]: control["value"] for control in controls}
+                return button.node.attrs.sget("formaction", form["action"]), data | fields
         raise AssertionError(f"no button {label!r} in: {self.visible_text}")
+
+
+def _find_by_label(controls: list[Element], label: str) -> Element | None:
+    """Return the first link or button with a label, which may stand beside a count or a note."""
+    for control in controls:
+        bare = Element(control.node.clone())
+        for addition in bare.select(".count, small"):
+            addition.node.remove()
+        if label in (bare.text, *bare.list_texts("bdi")):
+            return control
+    return None
 
 
 @lru_cache(maxsize=1)  # Analysing the routes takes longer than rendering a page.
@@ -261,13 +260,9 @@ class WebClient:
 
         `check_status` describes `expect`.
         """
-        if link := re.search(
-            r'<a (?:class="[^"]*" )?(?:rel="next" )?href="([^"]+)"[^>]*>'
-            rf"(?:(?:(?!</a>).)*<bdi>)?{re.escape(label)}(?:</bdi>(?:</span>)?)?</a>",  # A name follows its avatar.
-            page.html_without_icons,
-        ):
-            target = await self.get(unescape(link[1]))
-            check_status(expect, target.status, link[1], target.visible_text)
+        if link := _find_by_label(page.dom.select("a[href]"), label):
+            target = await self.get(link["href"])
+            check_status(expect, target.status, link["href"], target.visible_text)
             return target
         action, data = page.get_submission(label, **fields)
         return await self.post(action, data, expect=expect)
