@@ -1,4 +1,4 @@
-# These hooks run the locked versions in .venv, so run `make setup` before `pre-commit install`.
+# These hooks run the locked versions in .venv, so run `make format` before `pre-commit install`.
 repos:
   - repo: local
     hooks:
@@ -12,6 +12,16 @@ repos:
         entry: .venv/bin/ruff format --force-exclude
         language: system
         types: [python]
+      - id: djangofmt
+        name: djangofmt
+        entry: .venv/format/bin/djangofmt --force-exclude
+        language: system
+        files: ^adapters/.*\.html$
+      - id: deno-fmt
+        name: deno fmt
+        entry: env DENO_NO_UPDATE_CHECK=1 .venv/format/bin/deno fmt
+        language: system
+        files: ^adapters/web/static/.*\.(css|js)$
       - id: mypy
         name: mypy
         entry: .venv/bin/mypy

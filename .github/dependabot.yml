@@ -1,6 +1,6 @@
 version: 2
 updates:
-  # Dependabot changes single pins. Run `make lock` on its branch, so that both lock files stay consistent.
+  # Dependabot changes single pins. Run `make lock` on its branch, so that the lock files stay consistent.
   - package-ecosystem: pip
     directory: /
     schedule:
