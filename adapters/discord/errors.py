@@ -83,7 +83,12 @@ class MalformedResponseError(GatewayError):
 
 @contextmanager
 def convert_to_gateway_errors() -> Iterator[None]:
-    """Convert the exceptions of a Discord API call to `GatewayError`."""
+    """Convert the exceptions of a Discord API call to `GatewayError`.
+
+    Raises:
+        GatewayError: Discord refused the call, limited its rate or could not be reached.
+        MalformedResponseError: The response cannot be parsed.
+    """
     try:
         yield
     except discord.RateLimited as error:

@@ -53,7 +53,11 @@ SessionDep = Annotated[SessionClaims | None, Depends(find_session)]
 
 
 async def require_member(site: SiteDep, http_request: fastapi.Request, session: SessionDep) -> SessionClaims:
-    """Return the browser's session, or ask the visitor to sign in. The engine checks their role in a group."""
+    """Return the browser's session. The engine checks the member's role in a group.
+
+    Raises:
+        PageError: The visitor is not signed in. The page offers a sign-in link.
+    """
     if session is None:
         raise PageError(site.sign_in.render_page(http_request, Text("Request a sign-in link"), status=403))
     return session

@@ -39,7 +39,11 @@ def add_arguments(parser: ArgumentParser) -> None:
 
 
 def parse_since_option(text: str) -> timedelta | datetime:
-    """Parse an age such as "2d", or an ISO 8601 time. A time without an offset is in UTC."""
+    """Parse an age such as "2d", or an ISO 8601 time. A time without an offset is in UTC.
+
+    Raises:
+        ArgumentTypeError: The text is neither an age nor a time.
+    """
     if match := re.fullmatch(r"([0-9]{1,4})([mhdw])", text):
         return timedelta(**{_UNITS[match[2]]: int(match[1])})
     try:

@@ -47,7 +47,11 @@ class Query:
 
 @frozen
 class Mutation:
-    """A writing command at an address of the API."""
+    """A writing command at an address of the API.
+
+    Raises:
+        ValueError: The command does not declare `allows_api_tokens`.
+    """
 
     path: str
     """Its address below the group, such as "actions/{action}/done"."""

@@ -33,9 +33,13 @@ router = create_page_router()
 
 
 async def require_change_key(site: SiteDep, request: Request, token: str) -> AsyncIterator[str]:
-    """Give the key of the change that a link reverses. A link that is invalid or has expired gets a 403 page.
+    """Give the key of the change that a link reverses.
 
     Each link has its own request limit, because a thief can use up those of the account and of a shared network.
+
+    Raises:
+        PageError: The link is invalid or has expired. The page has status 403.
+        ClientLimitError: The request limit is exceeded.
     """
     claims = site.links.find_claims(RevertEmailClaims, token)
     async with site.client_limiter.admit(token if claims else get_address_key(request)):

@@ -34,7 +34,11 @@ def add_progress_note(ctx: Context, command: AddProgressNote) -> Reply:
 
 
 def undo_edit_note(ctx: Context, saved: EditedNote) -> Reply:
-    """Restore the text of a note through another edit, so that it stays marked as edited."""
+    """Restore the text of a note through another edit, so that it stays marked as edited.
+
+    Raises:
+        CommandError: The note has since been edited, deleted or hidden.
+    """
     item = selectors.get_action_item(ctx, saved.action_key, is_key=True)
     if selectors.get_own_note(ctx, item, saved.number).text != saved.new_text:
         raise undo_conflict_error()
@@ -57,7 +61,11 @@ def edit_progress_note(ctx: Context, command: EditProgressNote) -> Reply:
 
 
 def undo_delete_note(ctx: Context, saved: RemovedNote) -> Reply:
-    """Restore a deleted note, unless a facilitator has hidden it since."""
+    """Restore a deleted note.
+
+    Raises:
+        CommandError: The note no longer exists, or a facilitator has hidden it since.
+    """
     item = selectors.get_action_item(ctx, saved.action_key, is_key=True)
     note = ctx.tx.get(ProgressNote, saved.note_id)
     if note is None or note.hiding_seq is not None:
@@ -78,7 +86,11 @@ def delete_progress_note(ctx: Context, command: DeleteProgressNote) -> Reply:
 
 
 def undo_hide_note(ctx: Context, saved: RemovedNote) -> Reply:
-    """Stop hiding a note. One that its author had deleted stays deleted."""
+    """Stop hiding a note. One that its author had deleted stays deleted.
+
+    Raises:
+        CommandError: The note no longer exists, or is not hidden.
+    """
     item = selectors.get_action_item(ctx, saved.action_key, is_key=True)
     note = ctx.tx.get(ProgressNote, saved.note_id)
     if note is None or note.hiding_seq is None:

@@ -90,6 +90,10 @@ def replace_deleted_role(ctx: Context, command: ReplaceDeletedRole) -> Reply:
     """Replace the mapping of a deleted platform role with one for another role, keeping its members.
 
     Many holders are added in batches, unless the role gives an office, which must not be vacant in between.
+
+    Raises:
+        CommandError: The new role was not found.
+        StepsRequired: Its holders have to be added in batches.
     """
     old = command.old
     role = next(

@@ -133,7 +133,11 @@ def resolve_user_group_members(ctx: Context, user_group: PlatformUserGroup, left
 
 
 def resolve_members_to_remove(ctx: Context, command: RemoveMembers) -> list[Member]:
-    """Return the named members, or those people in a named user group who are members."""
+    """Return the named members, or those people in a named user group who are members.
+
+    Raises:
+        CommandError: A named person is the caller or not a member, or the user group contains no member.
+    """
     if isinstance(command.who, PlatformUserGroup):
         named = resolve_user_group_members(ctx, command.who, [])
         latest = [

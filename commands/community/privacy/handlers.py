@@ -37,7 +37,11 @@ def show_privacy_summary(ctx: Context, command: ShowPrivacySummary) -> Reply:
 
 @router.command()
 def export_personal_data(ctx: Context, command: ExportPersonalData) -> Reply:
-    """Show one page of the caller's stored data, and attach all of it as a JSON file."""
+    """Show one page of the caller's stored data, and attach all of it as a JSON file.
+
+    Raises:
+        CommandError: The page does not exist.
+    """
     records = selectors.list_exportable_records(ctx)
     if not records:
         return views.render_no_data(was_erased=selectors.was_caller_erased(ctx))

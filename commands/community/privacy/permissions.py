@@ -10,7 +10,11 @@ from storage.members import memberships
 
 
 def require_can_erase_own_data(ctx: Context) -> None:
-    """Check that erasing the caller would not leave an active group without a coordinator."""
+    """Check that the caller's data can be erased.
+
+    Raises:
+        CommandError: They are the only coordinator of an active group.
+    """
     own_groups = groups.list_joined_groups(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
     group_names = [
         group.group_name

@@ -22,7 +22,11 @@ RESULTS_IN_CHAT: Final = 5
 
 @router.command(customize_form=forms.customize_search_form)
 def search_records(ctx: Context, command: Search) -> Reply:
-    """Show the caller the best results."""
+    """Show the caller the best results.
+
+    Raises:
+        FormRequired: The text has no words to search for.
+    """
     words = matching.parse_words(command.text)
     if not words:
         raise FormRequired(Search.path, {})

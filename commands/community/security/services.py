@@ -45,6 +45,7 @@ def change_email(ctx: Context) -> bool:
 
     Raises:
         CommandError: The request does not come from a confirmation link.
+        NothingChanged: It is already the caller's address.
     """
     tx = ctx.tx
     web = ctx.web_links

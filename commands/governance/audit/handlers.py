@@ -20,7 +20,11 @@ PAGE_SIZE = 10
 
 @router.command()
 def show_audit_log(ctx: Context, command: ShowAuditLog) -> Reply:
-    """List the newest audit entries, optionally only those about one subject or before a given number."""
+    """List the newest audit entries, optionally only those about one subject or before a given number.
+
+    Raises:
+        CommandError: No entry matches.
+    """
     subject = command.subject.upper()
     before = command.before or 2**31 - 1
     entries = audit.list_latest_entries(ctx.tx, ctx.group.id, subject, before, PAGE_SIZE + 1)
@@ -45,6 +49,9 @@ def verify_audit_log(ctx: Context, command: VerifyAuditLog) -> Reply:
     """Verify the audit log and the tables, and look for the hash that the caller has kept, if they give one.
 
     On a web page, `file` downloads the published log instead.
+
+    Raises:
+        CommandError: The given hash is incomplete, or no entry has it.
     """
     if ctx.is_web_page_request and command.file:
         return Reply((), attachment=Attachment("record.json", selectors.export_log(ctx)))

@@ -95,7 +95,11 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
 
 
 def get_decision_of_poll(ctx: Context, command: ShowPoll) -> schemas.Decision:
-    """Get the decision that resulted from a poll."""
+    """Get the decision that resulted from a poll.
+
+    Raises:
+        CommandError: The poll has not led to a decision.
+    """
     if (decision := decisions.find_for_poll(ctx.tx, command.poll.id)) is None:
         raise not_found_error(Text("That decision was not found in this group."))
     return _make_decision(ctx, decision, command.poll)

@@ -107,7 +107,11 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
 
 @router.command(customize_form=forms.customize_reply_form)
 def submit_email_reply_from_web(ctx: Context, command: SubmitEmailReplyFromWeb) -> Reply:
-    """Submit the text of an email as a vote, a comment or an objection, as its author chose on the page."""
+    """Submit the text of an email as a vote, a comment or an objection, as its author chose on the page.
+
+    Raises:
+        CommandError: The choice or text is missing, or the vote, comment or objection is refused.
+    """
     poll = command.poll
     text = command.text
     if command.kind is ReplySubmissionChoice.VOTE:

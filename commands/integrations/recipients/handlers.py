@@ -52,7 +52,7 @@ def resume_paused_recipient(ctx: Context, command: ResumeRecipient) -> Reply:
     """Make the caller the owner of a paused recipient. A webhook then gets the events that it missed.
 
     Raises:
-        CommandError: The recipient is not paused.
+        NothingChanged: The recipient is not paused.
     """
     tx = ctx.tx
     recipient = command.recipient

@@ -16,7 +16,11 @@ router = CommandRouter()
 
 @router.command(customize_form=forms.customize_statement_form)
 def set_statement(ctx: Context, command: Disclose) -> Reply:
-    """Replace or remove the caller's statement of interest."""
+    """Replace or remove the caller's statement of interest.
+
+    Raises:
+        FormRequired: The command gives no text.
+    """
     if command.text is None:
         raise FormRequired(Disclose.path)
     text = "" if command.text is CLEARED else command.text

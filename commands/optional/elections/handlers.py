@@ -55,7 +55,11 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     customize_form=forms.customize_candidacy_form,
 )
 def nominate_candidate(ctx: Context, command: NominateCandidate) -> Reply:
-    """Nominate the person who is named. Without one, stand for election."""
+    """Nominate the person who is named. Without one, stand for election.
+
+    Raises:
+        FormRequired: The caller wants to nominate somebody else, and has not said whom.
+    """
     poll = command.poll
     if command.other and command.who is None:
         raise FormRequired(NominateCandidate.path)

@@ -19,7 +19,11 @@ from storage.polls.binding_polls import get_latest_election_poll
 
 
 def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
-    """Get the seats, candidates and dates of the election to which a poll belongs."""
+    """Get the seats, candidates and dates of the election to which a poll belongs.
+
+    Raises:
+        CommandError: The poll is not part of an election.
+    """
     tx = ctx.tx
     poll = command.poll
     if poll.purpose not in (elections.NOMINATION_BINDING_POLL_KIND, elections.ELECTION_BINDING_POLL_KIND):

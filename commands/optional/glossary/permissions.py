@@ -31,7 +31,11 @@ DAILY_EDIT_QUOTA: Final = DailyQuota(
 
 
 def require_can_edit_entry(ctx: Context, entry: GlossaryEntry) -> None:
-    """Check that the entry is the group's own, and that the caller wrote it or is at least a facilitator."""
+    """Check that the caller can change a glossary entry.
+
+    Raises:
+        CommandError: It belongs to another group, or the caller is neither its author nor at least a facilitator.
+    """
     if entry.group_id != ctx.group.id:
         raise permission_denied_error(Text("Only the group that shared this resource can change it."))
     if not ctx.is_author_or_facilitator(entry.author_number):

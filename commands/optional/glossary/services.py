@@ -83,7 +83,11 @@ def add_glossary_entry(ctx: Context, command: AddGlossaryEntry) -> GlossaryChang
 def save_entry(
     ctx: Context, key: str, word: str, meaning: str, link: str, before: EntrySnapshot | None
 ) -> GlossaryChange:
-    """Validate, store and log an entry, within the caller's quota. `before` is None for a new one."""
+    """Validate, store and log an entry, within the caller's quota. `before` is None for a new one.
+
+    Raises:
+        CommandError: The link is not a valid HTTPS URL, or the caller has used up their daily quota.
+    """
     if link and not is_secure_url(link):
         raise invalid_argument_error(
             "link",

@@ -45,6 +45,9 @@ def require_can_respond(ctx: Context, side: LiaisonSide) -> None:
 
     A group that refers a request remains responsible for it.
     The request must still need a response, and the caller must be a facilitator or have claimed it.
+
+    Raises:
+        CommandError: The request does not await this group's response, or the caller cannot represent the group.
     """
     request = side.request
     is_recipient = request.assigned_group_id == ctx.group.id or request.sender_group_id != ctx.group.id
@@ -56,7 +59,8 @@ def require_can_respond(ctx: Context, side: LiaisonSide) -> None:
 def require_assigned_to_callers_group(ctx: Context, side: LiaisonSide) -> None:
     """Check that the request awaits the response of the caller's group, to which it is assigned.
 
-    The caller must be a facilitator or have claimed it, and its history must be below the event limit.
+    Raises:
+        CommandError: It does not, the caller is neither a facilitator nor its claimant, or its history is full.
     """
     require_can_respond(ctx, side)
     if side.request.assigned_group_id != ctx.group.id:
@@ -65,15 +69,21 @@ def require_assigned_to_callers_group(ctx: Context, side: LiaisonSide) -> None:
 
 
 def require_below_event_limit(ctx: Context, side: LiaisonSide) -> None:
-    """Check that the request's history has not reached `MAX_EVENTS_PER_REQUEST`."""
+    """Check that the request's history has room for another event.
+
+    Raises:
+        CommandError: It has reached `MAX_EVENTS_PER_REQUEST`.
+    """
     if len(liaisons.list_events(ctx.tx, side.request_id)) >= domain.MAX_EVENTS_PER_REQUEST:
         raise CommandError(Text("This request has reached the maximum number of updates. Close it and send a new one."))
 
 
 def require_can_decline(ctx: Context, side: LiaisonSide) -> None:
-    """Check that the caller may decline the request. A subgroup's request has to be answered.
+    """Check that the caller may decline the request.
 
-    Everything that `require_assigned_to_callers_group` checks applies too.
+    Raises:
+        CommandError: It comes from a subgroup, which has to be answered, or `require_assigned_to_callers_group` refuses
+            it.
     """
     require_assigned_to_callers_group(ctx, side)
     if side.is_from_subgroup:
@@ -84,10 +94,11 @@ def require_can_decline(ctx: Context, side: LiaisonSide) -> None:
 
 
 def require_can_claim(ctx: Context, side: LiaisonSide) -> None:
-    """Check that the request is an open offer that the caller's group can claim.
+    """Check that the caller's group can claim an offer.
 
-    It is also refused if the group's mandate has ended or the request has reached the event limit. Nobody can
-    request their own offer of help, or that of a member who has left.
+    Raises:
+        CommandError: It is no longer open, it is the caller's own or that of a member who has left, its history is
+            full, or the group's mandate has ended.
     """
     request = side.request
     if request.helper_number:
@@ -111,7 +122,11 @@ def _is_callers_offer(ctx: Context, side: LiaisonSide) -> bool:
 
 
 def require_can_withdraw(ctx: Context, side: LiaisonSide) -> None:
-    """Check that the request is unfinished, and that the caller facilitates in the sending group or offered it."""
+    """Check that the caller can withdraw the request.
+
+    Raises:
+        CommandError: It is finished or another group's, or the caller neither facilitates nor made the offer.
+    """
     if not _is_callers_offer(ctx, side) and not ctx.membership.can_facilitate:
         raise permission_denied_error(explain_required_role(ctx, Role.FACILITATOR))
     if side.request.sender_group_id != ctx.group.id:
@@ -121,16 +136,22 @@ def require_can_withdraw(ctx: Context, side: LiaisonSide) -> None:
 
 
 def require_can_accept_response(ctx: Context, side: LiaisonSide) -> None:
-    """Check that the caller's group sent the request, and that there is a response to accept."""
+    """Check that the caller can accept the response to a request.
+
+    Raises:
+        CommandError: There is no response, the request is finished, or the caller cannot act for its sender.
+    """
     require_can_withdraw(ctx, side)
     if side.request.state not in (LiaisonStatus.ANSWERED, LiaisonStatus.DISPUTED):
         raise _make_status_error(ctx, side, Text("There has been no response to this request yet."))
 
 
 def require_can_dispute_response(ctx: Context, side: LiaisonSide) -> None:
-    """Check that there is a new response to dispute, from a group that is not closed.
+    """Check that the caller can dispute the response to a request.
 
-    The caller's group must have sent the request, which must be unfinished and below the event limit.
+    Raises:
+        CommandError: They could not accept it either, it is already disputed, the responding group is closed, or the
+            request's history is full.
     """
     require_can_accept_response(ctx, side)
     require_below_event_limit(ctx, side)
@@ -146,7 +167,11 @@ def require_can_dispute_response(ctx: Context, side: LiaisonSide) -> None:
 
 
 def require_subgroup_mandate_not_ended(ctx: Context, group_id: int) -> None:
-    """Check that the group is not a subgroup whose mandate has ended."""
+    """Check that a group still has its mandate, if it is a subgroup.
+
+    Raises:
+        CommandError: The mandate has ended.
+    """
     link = subgroups.find_agreed_parent_link(ctx.tx, group_id)
     if link is not None and link.ends_at is not None and link.has_ended(ctx.now):
         text = Text(
@@ -234,6 +259,9 @@ def require_can_offer_to_related_groups(ctx: Context, helper_number: Participant
     """Check the limits on a group's open requests or, with `helper_number`, on that member's offers of help.
 
     Each posts a card in every channel of the related groups.
+
+    Raises:
+        CommandError: Too many are unclaimed, or too many were posted today.
     """
     sender_id = ctx.group.id
     posted = [

@@ -22,9 +22,13 @@ MAX_APPLICATIONS_PER_WEEK = 5
 
 
 def require_can_apply(ctx: Context, target: LiaisonTargetGroup) -> None:
-    """Check that the group has no other parent, that the link forms no cycle, and the limits on unrelated groups.
+    """Check that the group can apply to become a subgroup of another.
 
     An unrelated group can apply once a month, because each application adds an entry to the parent's audit log.
+
+    Raises:
+        CommandError: It already has a parent or has applied elsewhere, the link would form a cycle, or a limit on
+            unrelated groups is reached.
     """
     tx = ctx.tx
     group = ctx.group
@@ -63,7 +67,11 @@ def require_can_apply(ctx: Context, target: LiaisonTargetGroup) -> None:
 
 
 def require_can_approve_subgroup(ctx: Context, link: ParentLink) -> None:
-    """Check that the link is not approved yet and that the current group is the parent."""
+    """Check that the current group can approve an application.
+
+    Raises:
+        CommandError: The link is already approved, or another group is its parent.
+    """
     if link.state == ParentLinkStatus.AGREED:
         raise CommandError(views.format_link_status(link, ctx.now))
     if link.parent_id != ctx.group.id:
@@ -71,7 +79,11 @@ def require_can_approve_subgroup(ctx: Context, link: ParentLink) -> None:
 
 
 def require_can_extend_mandate(ctx: Context, link: ParentLink) -> None:
-    """Check that the current group is the parent and that the link is approved."""
+    """Check that the current group can change a subgroup's mandate.
+
+    Raises:
+        CommandError: It is not the parent, or the link is not approved.
+    """
     if link.parent_id != ctx.group.id:
         raise permission_denied_error(
             Text(
@@ -84,7 +96,11 @@ def require_can_extend_mandate(ctx: Context, link: ParentLink) -> None:
 
 
 def require_can_link(tx: UnitOfWork, link: ParentLink) -> None:
-    """Check that a link forms no cycle, and that the parent has room for another subgroup."""
+    """Check that a subgroup can be linked to its parent.
+
+    Raises:
+        CommandError: The link would form a cycle, or the parent already has `MAX_SUBGROUPS`.
+    """
     _require_no_cycle(tx, link.group_id, link.parent_id)
     links = subgroups.list_subgroup_links(tx, link.parent_id)
     if sum(other.state == ParentLinkStatus.AGREED for other in links) >= MAX_SUBGROUPS:

@@ -47,7 +47,11 @@ def ask_question(ctx: Context, command: AskQuestion) -> Reply:
     joins_at_once=True,
 )
 def answer_question(ctx: Context, command: AnswerQuestion) -> Reply:
-    """Post or replace the caller's answer."""
+    """Post or replace the caller's answer.
+
+    Raises:
+        FormRequired: The question has been edited since the caller read it.
+    """
     poll = command.poll
     if command.hash not in ("", poll.current_text_digest):
         text = Text("The question now reads “{question}” Check your answer, and post it again.", question=poll.question)

@@ -18,7 +18,11 @@ router = CommandRouter(Poll)
 
 @router.command(suggestion_filters={"poll": can_vote})
 def recuse_from_poll(ctx: Context, command: RecuseFromPoll) -> Reply:
-    """Give up the caller's vote in a poll, once they have confirmed it, or withdraw their recusal."""
+    """Give up the caller's vote in a poll, once they have confirmed it, or withdraw their recusal.
+
+    Raises:
+        CommandError: The caller has yet to confirm, or has no vote to give up or recusal that they can withdraw.
+    """
     poll = command.poll
     if command.withdraw:
         recusal.withdraw_recusal(ctx, require_can_withdraw_recusal(ctx, poll))

@@ -19,7 +19,11 @@ def can_propose(ctx: Context) -> bool:
 
 
 def require_can_post(ctx: Context, poll: Poll) -> None:
-    """Check that a new poll decides nothing, or that the caller may propose. The refusal offers a quick poll."""
+    """Check that a new poll decides nothing, or that the caller may propose.
+
+    Raises:
+        CommandError: The rules reserve proposals for facilitators. The error offers a quick poll.
+    """
     if not (poll.is_proposal or poll.is_open_call) or can_propose(ctx):
         return
     counted_method = VotingMethod.CHOICE if poll.options else VotingMethod.VOTE
@@ -30,6 +34,10 @@ def require_can_post(ctx: Context, poll: Poll) -> None:
 
 
 def require_proposer_joined(ctx: Context, poll: Poll) -> None:
-    """Have a non-voting member join before they propose a decision, so that they are on its roll."""
+    """Have a non-voting member join before they propose a decision, so that they are on its roll.
+
+    Raises:
+        CommandError: The poll is not informal, and the caller has yet to join.
+    """
     if not is_informal(poll):
         require_joined(ctx, OpenPoll)

@@ -35,7 +35,11 @@ from storage.polls.states import VoteVisibility
 
 
 def list_votes(ctx: Context, command: ShowPoll, filters: Filters) -> schemas.Votes:
-    """List votes by name. Only members may, and only once the poll's visibility allows it."""
+    """List votes by name. Only members may, and only once the poll's visibility allows it.
+
+    Raises:
+        CommandError: The caller may not see individual votes.
+    """
     poll = command.poll
     if not can_see_votes(ctx, poll):
         raise permission_denied_error(Text("The individual votes in this poll are not visible to you."))

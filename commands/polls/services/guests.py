@@ -31,7 +31,11 @@ def find_caller_participant_number(ctx: Context) -> ParticipantNumber | None:
 
 
 def require_caller_not_removed(ctx: Context) -> None:
-    """Check that the caller was not removed from the group. Anyone else who can read a call may take part."""
+    """Check that the caller was not removed from the group. Anyone else who can read a call may take part.
+
+    Raises:
+        CommandError: The caller was removed, even if they have since erased their data.
+    """
     person_id = ctx.person.id
     tx = ctx.tx
     group = ctx.group

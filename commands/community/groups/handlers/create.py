@@ -36,6 +36,9 @@ def create_group(ctx: Context, command: CreateGroup) -> Reply:
     """Create a group, with the caller as its coordinator.
 
     The language and time zone default to the caller's. The holders of large platform roles are added in batches.
+
+    Raises:
+        StepsRequired: There are too many people to add in one transaction.
     """
     if creation.needs_batches(ctx, command):
         raise StepsRequired(partial(_create_in_batches, command))

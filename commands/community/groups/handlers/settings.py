@@ -44,7 +44,11 @@ def update_group_settings(ctx: Context, command: UpdateGroupSettings) -> Reply:
 
 @router.command(customize_form=forms.customize_modules_form)
 def switch_modules(ctx: Context, command: SwitchModules) -> Reply:
-    """Switch modules on and off, or open the form if none was named."""
+    """Switch modules on and off.
+
+    Raises:
+        FormRequired: No module was named, and the request does not come from the form.
+    """
     if not (command.on or command.off) and ctx.request.source is not RequestSource.FORM:
         raise FormRequired(SwitchModules.path)
     on, off = modules.switch_modules(ctx, command)

@@ -83,6 +83,7 @@ def show_manage_menu(ctx: Context, command: ShowManageMenu) -> Reply:
 
     Raises:
         CommandError: The caller is not a facilitator, a coordinator or a workspace administrator.
+        FormRequired: The channel has no group, and the caller coordinates none that could be linked to it.
     """
     group = ctx.group_or_none
     if not ctx.request.channel.is_private and (group is None or group.status is GroupStatus.CLOSED):

@@ -30,7 +30,13 @@ CONSENT_REQUEST_COOLDOWN = timedelta(days=90)
 
 
 def add_current_channel(ctx: Context) -> None:
-    """Add the request's channel to the group. A web page cannot be added, so a form asks for a mailing list there."""
+    """Add the request's channel to the group.
+
+    Raises:
+        FormRequired: The platform has no channels, as on the web. The form asks for a mailing list.
+        CommandError: The caller is not a coordinator who manages the channel, or it is a direct message, in use or
+            unusable.
+    """
     tx = ctx.tx
     group = ctx.group
     origin = ctx.request.channel
@@ -69,6 +75,9 @@ def remove_channel(ctx: Context, ref: ChannelRef) -> GroupChannel:
 
     A coordinator cannot remove the last one, because the group would have nowhere to post, unless it is a
     mailing list and the group has a web page. A workspace administrator can free any channel in their workspace.
+
+    Raises:
+        CommandError: The group does not use the channel, or the caller may not remove it.
     """
     tx = ctx.tx
     group = ctx.group

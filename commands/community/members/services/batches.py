@@ -84,7 +84,11 @@ async def save_in_batches(
 
 
 def map_platform_role(ctx: Context, event: RoleMappingAdded) -> Reply:
-    """Map a platform role and make its holders members, in batches if there are many. Call it before any write."""
+    """Map a platform role and make its holders members, in batches if there are many. Call it before any write.
+
+    Raises:
+        StepsRequired: The role has more than `BATCH_SIZE` holders.
+    """
     if len(event.platform_role.accounts) <= BATCH_SIZE:
         return Reply(tuple(map(Paragraph, ctx.emit_event(event))))
     raise StepsRequired(

@@ -207,7 +207,11 @@ def decline_or_unsubscribe(ctx: Context, member: Member) -> None:
 
 
 def resend_invitation(ctx: Context, member: Member) -> datetime:
-    """Queue a member's invitation again, and return when it will be sent."""
+    """Queue a member's invitation again, and return when it will be sent.
+
+    Raises:
+        CommandError: The member cannot be invited again or reached by email, or a limit on invitations is reached.
+    """
     _require_can_reinvite(ctx, member)
     if selectors.has_no_email_or_chat_account(ctx.tx, member):
         raise invalid_argument_error("address", Text("{name} has no email address.", name=member.name))
@@ -230,7 +234,11 @@ def resend_invitation(ctx: Context, member: Member) -> datetime:
 
 
 def change_invited_address(ctx: Context, member: Member, text: str) -> None:
-    """Move an invitation to a new address. The owner of the old address keeps their other memberships."""
+    """Move an invitation to a new address. The owner of the old address keeps their other memberships.
+
+    Raises:
+        CommandError: The member cannot be invited again, or the address is malformed or cannot be invited.
+    """
     _require_can_reinvite(ctx, member)
     try:
         address = parse_email_address(text)

@@ -158,7 +158,11 @@ def check_can_merge(ctx: Context, owner_id: PersonId, caller_id: PersonId | None
 
 
 def separate_account(ctx: Context, linked: LinkedAccount) -> PersonId:
-    """Make one of the caller's linked accounts a person of its own, and return that person's id."""
+    """Make one of the caller's linked accounts a person of its own, and return that person's id.
+
+    Raises:
+        CommandError: The account has just been unlinked by another request.
+    """
     tx = ctx.tx
     account = linked.account
     person_id = ctx.person.id

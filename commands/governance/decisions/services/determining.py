@@ -70,6 +70,9 @@ def determine_outcome(ctx: Context, command: DetermineOutcome) -> datetime | Non
     """Determine and announce the outcome of a poll, which may replace one that was set aside.
 
     Return the deadline for challenges, if there is one.
+
+    Raises:
+        CommandError: The rationale is missing, or the outcome is not valid for the poll.
     """
     poll = command.poll
     tx = ctx.tx

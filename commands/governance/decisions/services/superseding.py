@@ -15,7 +15,11 @@ from storage.engine import outbox
 
 
 def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:
-    """Mark a decision as superseded by a later, adopted decision, and announce that."""
+    """Mark a decision as superseded by a later, adopted decision, and announce that.
+
+    Raises:
+        CommandError: `later` is not later, was not adopted, or would replace a vote without being one.
+    """
     if later.number <= decision.number:
         raise invalid_argument_error("by", Text("A decision can only be superseded by a later one."))
     if not get_outcome(ctx.tx, later.poll).is_adopted:

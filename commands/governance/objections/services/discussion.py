@@ -71,7 +71,11 @@ def post_comment(ctx: Context, poll: Poll, text: str, thread: Sequence[Objection
 
 
 def post_reply(ctx: Context, comment: Objection, text: str) -> DiscussionCommentPosted:
-    """Add a reply at the end of a comment's thread. A reply to a reply joins the same thread."""
+    """Add a reply at the end of a comment's thread. A reply to a reply joins the same thread.
+
+    Raises:
+        CommandError: The thread already has `MAX_REPLIES` replies.
+    """
     thread = objections.list_thread(ctx.tx, comment)
     if len(thread) > MAX_REPLIES:
         raise CommandError(
@@ -96,7 +100,11 @@ def delete_comment(ctx: Context, comment: Objection) -> None:
 
 
 def restore_comment(ctx: Context, comment: Objection) -> None:
-    """Restore a deleted comment, unless a facilitator has hidden it since."""
+    """Restore a deleted comment.
+
+    Raises:
+        CommandError: It has since been restored, or hidden by a facilitator.
+    """
     if comment.state != ObjectionStatus.WITHDRAWN:
         raise undo_conflict_error()
     audit.log_event(ctx, CommentAudit.RESTORED, comment)

@@ -38,7 +38,11 @@ UNANSWERED_COMMENT_QUOTA = DailyQuota(
 def require_comment_quota(
     ctx: Context, poll: Poll, author: ParticipantNumber | None, earlier: Objection | None
 ) -> None:
-    """Check that somebody may add a comment, or reword their `earlier` one. A new visitor's number is None."""
+    """Check that somebody may add a comment, or reword their `earlier` one. A new visitor's number is None.
+
+    Raises:
+        CommandError: They have reached their daily limit, or the poll has too many unanswered comments for a new one.
+    """
     since = get_quota_day_start(ctx)
     if earlier is None:
         written = 0 if author is None else objections.count_comments_since(ctx.tx, poll.group_id, author, since)

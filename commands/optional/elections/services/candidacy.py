@@ -61,7 +61,12 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str | Cleared | None) -> 
 
 
 def nominate_member(ctx: Context, poll: Poll, person: PersonRef, reason: str) -> memberships.Member:
-    """Nominate another member, who becomes a candidate only by accepting, and return them."""
+    """Nominate another member, who becomes a candidate only by accepting, and return them.
+
+    Raises:
+        CommandError: Nominations are not open, the person is ineligible or already nominated, or the caller has used up
+            their quota.
+    """
     tx = ctx.tx
     permissions.require_nominations_open(ctx, poll)
     member = memberships.find_member(tx, person.membership_id) if person.membership_id else None
@@ -123,6 +128,9 @@ def undo_withdrawal(ctx: Context, saved: Withdrawal) -> None:
     """Reinstate the caller's candidacy, as long as the same poll is open.
 
     Members who voted in the meantime may have left the candidate out.
+
+    Raises:
+        CommandError: The candidacy is not withdrawn, the poll is no longer open, or the ballot is full.
     """
     tx = ctx.tx
     poll = polls.get_by_key(tx, saved.poll_key)

@@ -27,7 +27,11 @@ from storage.polls.polls import Poll, PollMotion
 
 
 def open_vote(ctx: Context, call: Poll, election: Election) -> None:
-    """Open the vote: yes or no on a single candidate, approval if there is a seat for each, and otherwise a ranking."""
+    """Open the vote: yes or no on a single candidate, approval if there is a seat for each, and otherwise a ranking.
+
+    Raises:
+        CommandError: There are no candidates, or the poll cannot be opened.
+    """
     tx = ctx.tx
     standing = [candidate for candidate in elections.list_candidates(tx, election.id) if candidate.is_standing]
     if not standing:

@@ -85,7 +85,12 @@ def claim_request(ctx: Context, side: LiaisonSide, text: str) -> None:
 
 
 def respond_to_request(ctx: Context, command: RespondToLiaisonRequest) -> None:
-    """Send a final or interim response to a request. An interim response can change the due date."""
+    """Send a final or interim response to a request. An interim response can change the due date.
+
+    Raises:
+        CommandError: The cited poll has not closed, the due date cannot be set, or the history has no room for an
+            interim response.
+    """
     side = command.request
     request = side.request
     group_id = ctx.group.id
@@ -116,6 +121,9 @@ def refer_request(ctx: Context, command: ReferLiaisonRequest) -> None:
     """Refer a request to another group, unless it would be unsolicited there.
 
     A group that does not know this one has to be sent a request in this group's own name.
+
+    Raises:
+        CommandError: The request has already passed through that group, would be unsolicited, or cannot be sent there.
     """
     side = command.request
     other = command.to
@@ -184,7 +192,11 @@ def withdraw_request(ctx: Context, side: LiaisonSide, reason: str = "") -> None:
 
 
 def assign_action_item_to_helper(ctx: Context, offer: LiaisonRequest, text: str) -> Reply:
-    """Take up the offer of a member of the caller's group, by running the command that adds an action item."""
+    """Take up the offer of a member of the caller's group, by running the command that adds an action item.
+
+    Raises:
+        CommandError: The caller has already asked for the same help, or the action item is refused.
+    """
     assert offer.helper_number is not None, "only offers of help are requested"
     text = _get_help_text(ctx, offer, text)
     own_items = action_items.list_open_created_by(ctx.tx, ctx.group.id, ctx.membership.participant_number)
@@ -194,7 +206,11 @@ def assign_action_item_to_helper(ctx: Context, offer: LiaisonRequest, text: str)
 
 
 def request_help_from_group(ctx: Context, offer: LiaisonRequest, text: str) -> LiaisonSide:
-    """Take up the offer of a member of a related group, by sending that group a request."""
+    """Take up the offer of a member of a related group, by sending that group a request.
+
+    Raises:
+        CommandError: The groups are no longer related, or the same request still awaits a response.
+    """
     text = _get_help_text(ctx, offer, text)
     related = {other.id: other for other in subgroups.list_related_groups(ctx.tx, ctx.group.id)}
     if (other := related.get(offer.sender_group_id)) is None:

@@ -57,7 +57,11 @@ def add_agenda_items(ctx: Context, command: commands.AddAgendaItem) -> Reply:
     customize_form=forms.customize_agenda_item_form,
 )
 def edit_agenda_item(ctx: Context, command: commands.EditAgendaItem) -> Reply:
-    """Change the text, duration or position of an agenda item. Without any, ask for them."""
+    """Change the text, duration or position of an agenda item.
+
+    Raises:
+        FormRequired: The command gives none of them.
+    """
     if not (command.text or command.minutes or command.position):
         raise FormRequired(commands.EditAgendaItem.path)
     agenda.edit_agenda_item(ctx, command)

@@ -48,7 +48,11 @@ def is_implied_by_rsvp(ctx: Context, meeting: Meeting) -> bool:
     undo=undo_attendance_list,
 )
 def record_rsvp_or_attendance(ctx: Context, command: SendRsvp) -> Reply:
-    """Record an RSVP before the meeting, or presence or absence once it has begun."""
+    """Record an RSVP before the meeting, or presence or absence once it has begun.
+
+    Raises:
+        CommandError: The answer does not fit the meeting's state, or cannot be recorded for the people named.
+    """
     meeting = command.meeting
     response = command.answer
     if meeting.state == MeetingStatus.PLANNED and response is RsvpResponse.PRESENT:

@@ -37,7 +37,12 @@ def show_meeting(ctx: Context, command: ShowMeeting) -> Reply:
 
 @router.command()
 def show_agenda(ctx: Context, command: ShowAgenda) -> Reply:
-    """Show the agenda of the given or next meeting. If text is given, open the form that adds it as an item."""
+    """Show the agenda of the given or next meeting.
+
+    Raises:
+        CommandError: There is no such meeting that the caller can see.
+        FormRequired: Text is given. The form adds it as an item.
+    """
     meeting = command.meeting or next(iter(meetings.list_upcoming(ctx.tx, ctx.group.id, 1)), None)
     if meeting is None or meeting.planned_at < ctx.visible_since:
         raise CommandError(Text("No meetings are scheduled."))
@@ -48,7 +53,11 @@ def show_agenda(ctx: Context, command: ShowAgenda) -> Reply:
 
 @router.command()
 def show_latest_minutes(ctx: Context, command: ShowLatestMinutes) -> Reply:
-    """Show the minutes of the given, current or last meeting. One that has not ended shows its agenda."""
+    """Show the minutes of the given, current or last meeting. One that has not ended shows its agenda.
+
+    Raises:
+        CommandError: No meeting that the caller can see has begun.
+    """
     if command.meeting:
         return details.describe_meeting(ctx, command.meeting)
     running = (row for row in meetings.list_running(ctx.tx, ctx.group.id) if row.planned_at >= ctx.visible_since)

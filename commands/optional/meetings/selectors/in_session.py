@@ -82,7 +82,11 @@ def find_current_agenda_item(items: Sequence[AgendaItem]) -> AgendaItem | None:
 
 
 def get_item_to_take_up(session: RunningMeetingView, raw: str) -> AgendaItem:
-    """Return the agenda item with the given number or name, or else the next one."""
+    """Return the agenda item with the given number or name, or else the next one.
+
+    Raises:
+        CommandError: No item is left, or the text does not identify exactly one.
+    """
     items = session.agenda_items
     wanted = normalize_name(raw)
     if wanted in ("", "next"):

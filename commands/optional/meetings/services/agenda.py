@@ -45,7 +45,11 @@ class AddedAgendaItems:
 
 
 def add_agenda_items(ctx: Context, command: AddAgendaItem) -> AddedAgendaItems:
-    """Add an item for each row of a text. Rows that the agenda already has are skipped, unless all are."""
+    """Add an item for each row of a text. Rows that the agenda already has are skipped, unless all are.
+
+    Raises:
+        CommandError: The text has no new item, or an item does not fit on the agenda.
+    """
     rows = [" ".join(row.split()) for row in command.text.split("\n" if "\n" in command.text else "|")]
     if len(rows) > 1:
         rows = [title for row in rows if not _IMPLIED_ROW.fullmatch(title := _MARKER.sub("", row))]
@@ -60,7 +64,11 @@ def add_agenda_items(ctx: Context, command: AddAgendaItem) -> AddedAgendaItems:
 
 
 def undo_added_items(ctx: Context, meeting: Meeting, saved: AddedAgendaItems) -> None:
-    """Remove the items that one command added, unless one has been reworded or removed."""
+    """Remove the items that one command added.
+
+    Raises:
+        CommandError: One has been reworded or removed, or the agenda can no longer be changed.
+    """
     _require_can_undo(ctx, meeting, saved.text_seqs[0])
     items = [item for item in agenda_items.list_for_meeting(ctx.tx, meeting.id) if item.text_seq in saved.text_seqs]
     if len(items) < len(saved.text_seqs):
@@ -117,6 +125,11 @@ def edit_agenda_item(ctx: Context, command: EditAgendaItem) -> None:
     """Change the text, duration or position of an agenda item.
 
     Only those who manage the meeting can reorder items. Business that features report keeps its position.
+
+    Raises:
+        CommandError: The caller may not make the change, the text is invalid, or the meeting has begun and a position
+            is given.
+        NothingChanged: All given values are the current ones.
     """
     tx = ctx.tx
     meeting = command.meeting
@@ -188,7 +201,11 @@ def remove_agenda_item(ctx: Context, command: RemoveAgendaItem) -> tuple[AgendaI
 
 
 def restore_agenda_item(ctx: Context, saved: RemovedAgendaItem) -> None:
-    """Put a removed item back on the agenda."""
+    """Put a removed item back on the agenda.
+
+    Raises:
+        CommandError: The meeting no longer exists, or its agenda can no longer take the item.
+    """
     meeting = meetings.find_by_key(ctx.tx, saved.meeting_key)
     if meeting is None:
         raise undo_conflict_error()

@@ -32,7 +32,12 @@ from storage.session import UnitOfWork
 
 
 def add_note(ctx: Context, command: AddMinuteNote) -> tuple[int, MinuteNote | None]:
-    """Add a note to the minutes, and return its number and the note that it replaces."""
+    """Add a note to the minutes, and return its number and the note that it replaces.
+
+    Raises:
+        CommandError: The agenda item does not exist, or the note to replace cannot be struck.
+        NothingChanged: The note to replace has the same text.
+    """
     meeting = command.meeting
     items = agenda_items.list_for_meeting(ctx.tx, meeting.id)
     if command.item > len(items):
@@ -59,6 +64,9 @@ def strike_or_restore_note(ctx: Context, command: StrikeMinuteNote) -> MinuteNot
     """Strike a note from the minutes, or restore it.
 
     The minutes say who struck it and why. The audit log keeps its text.
+
+    Raises:
+        CommandError: The note does not exist, is approved or is already in that state, or the caller may not change it.
     """
     tx = ctx.tx
     meeting = command.meeting
@@ -95,7 +103,11 @@ def strike_or_restore_note(ctx: Context, command: StrikeMinuteNote) -> MinuteNot
 
 
 def require_approvable(ctx: Context, meeting: Meeting) -> None:
-    """Check that a meeting has draft minutes, and that none of their records can still be disputed."""
+    """Check that a meeting's minutes can be approved.
+
+    Raises:
+        CommandError: They are not a draft, or one of their records can still be disputed.
+    """
     permissions.require_draft_minutes(ctx, meeting)
     draft = minutes.compile_minutes(ctx.registry, ctx.tx, meeting)
     if draft.open_records:

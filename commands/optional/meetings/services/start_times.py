@@ -29,7 +29,11 @@ DEFAULT_SCHEDULING_QUESTION = Text("When should we meet?")
 
 
 def validate_start_time(ctx: Context, schedule: ParsedSchedule) -> None:
-    """Check that a schedule has an unambiguous time of day, and recurs at most daily."""
+    """Check that a schedule says when a meeting starts.
+
+    Raises:
+        CommandError: Its time of day is missing or ambiguous, or it recurs more than daily.
+    """
     if schedule.series is not None and schedule.series.is_hourly:
         raise invalid_argument_error("when", Text("A meeting cannot repeat more than once a day."))
     if re.search(rf" {EARLY_MORNING_TIME_PATTERN}$", schedule.text):  # `tomorrow 2:30`
@@ -136,6 +140,10 @@ def open_scheduling_poll(
 
 
 def validate_meeting_link(link: str) -> None:
-    """Check that a link is a public URL. Text that does not look like a URL is accepted as a room."""
+    """Check that a link is a public URL. Text that does not look like a URL is accepted as a room.
+
+    Raises:
+        CommandError: The text looks like a URL, but is not a valid one.
+    """
     if ("://" in link or link.casefold().startswith(("http", "www."))) and not is_http_url(link):
         raise invalid_argument_error("link", format_invalid_url())

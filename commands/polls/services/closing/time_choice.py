@@ -31,6 +31,9 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
     """Close a scheduling poll with one of its times as the result, which may schedule a meeting.
 
     If the poll has already closed, create or move its event instead.
+
+    Raises:
+        CommandError: The time is not one of the options, or has passed.
     """
     poll = command.poll
     index = _get_option_number(ctx, poll, command.time) - 1

@@ -40,7 +40,11 @@ def reschedule_poll(ctx: Context, command: ReschedulePoll) -> PollRescheduled:
 
 
 def undo_rescheduling(ctx: Context, saved: ScheduleChange) -> Poll:
-    """Restore a poll's dates, unless it has opened or moved again, or should have opened by now."""
+    """Restore a poll's dates.
+
+    Raises:
+        CommandError: It has opened or moved again, or should have opened by now.
+    """
     poll = polls.find_by_key(ctx.tx, ctx.group.id, saved.poll_key)
     if poll is None or (poll.opens_at, poll.closes_at) != (saved.new_opens_at, saved.new_closes_at):
         raise undo_conflict_error()

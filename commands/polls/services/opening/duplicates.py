@@ -16,9 +16,11 @@ from storage.session import UnitOfWork
 
 
 def require_not_duplicate(tx: UnitOfWork, new_poll: Poll, *, can_override: bool) -> None:
-    """Check that no open poll has the same question and options.
+    """Check that a new poll does not duplicate another.
 
-    With `can_override`, the error offers to post the poll anyway.
+    Raises:
+        CommandError: An open poll has the same question and options. With `can_override`, the error offers to post the
+            poll anyway.
     """
     question = normalize_for_comparison(new_poll.question)
     options = [*map(normalize_for_comparison, new_poll.options)]

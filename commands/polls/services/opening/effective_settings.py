@@ -21,7 +21,11 @@ _NO_QUORUM_NOTICE = Text(
 
 
 def require_effective_settings(ctx: Context, command: OpenPoll, prepared: PreparedPoll) -> None:
-    """Check that a new poll would apply each of the settings that its proposer has entered."""
+    """Check that a new poll would apply each of the settings that its proposer has entered.
+
+    Raises:
+        CommandError: A setting would have no effect. The error says why.
+    """
     for name in ("group_quorum", "groups", "group_threshold", "publish"):
         if getattr(command, name) and (reason := _find_reason_to_ignore(ctx, name, prepared)):
             raise invalid_argument_error(name, reason)
@@ -44,7 +48,11 @@ def _find_reason_to_ignore(ctx: Context, name: str, prepared: PreparedPoll) -> T
 
 
 def require_effective_quorum(share: Fraction, rules: PollRules, roll: RollSize) -> None:
-    """Check that a requested quorum, as a share of the available voters, applies and is not below another."""
+    """Check that a requested quorum, as a share of the available voters, would have an effect.
+
+    Raises:
+        CommandError: The voting method has no quorum, or a higher one already applies.
+    """
     if rules.method in METHODS_WITHOUT_QUORUM:
         raise invalid_argument_error("quorum", _NO_QUORUM_NOTICE)
     quorum = count_quorum(rules, roll, rules.decision_quorum)
