@@ -81,7 +81,6 @@ class LiveCheck:
 
     Args:
         platform_name: The platform's display name.
-        gateway: The platform's gateway.
         find_remedy: Returns the platform's own remedy for a step's error, if it has one.
     """
 

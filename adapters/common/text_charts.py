@@ -23,7 +23,6 @@ def render_chart_lines(
     """Yield a chart's caption and rows.
 
     Args:
-        chart: The chart to draw.
         render_line: Renders a text on a single line.
         format_bar: Draws the platform's bar, from the numbers of filled and empty cells.
     """

@@ -81,7 +81,6 @@ class ManifestCommandTree(app_commands.CommandTree[discord.Client]):
 
     Args:
         client: The client that receives the interactions.
-        manifest: The commands.
         listener: The receiver of the interactions, or None if the tree is only used to describe the commands.
     """
 

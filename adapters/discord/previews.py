@@ -70,7 +70,7 @@ def _list_part_fields(form: Form, names: Sequence[str]) -> tuple[FormField, ...]
 def render_preview(form: Form, command_mentions: CommandMentions) -> ui.LayoutView:
     """Render a full form's card with disabled buttons, followed by its rule and by the preview's own buttons.
 
-    The question stands in for a card that cannot be built, or leaves no room for the rest.
+    The question replaces a card that cannot be built, or leaves no room for the rest.
     """
     notes = [*render_preview_notes(form), PREVIEW_NOTICE]
     if form.note is not None:

@@ -41,7 +41,6 @@ class EmailPlatform(Generic[T]):
         settings: The SMTP and IMAP settings. Without them nothing is sent, and people read their inbox on the web.
         links: Signs the links in emails.
         url_monitor: Knows whether those links are reachable from the internet.
-        clock: The application's clock.
     """
 
     name = WEB_PLATFORM

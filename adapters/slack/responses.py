@@ -127,7 +127,6 @@ class PrivateResponder:
         Args:
             interaction: The interaction to reply to.
             blocks: The content of the reply.
-            locale: The user's locale.
             rendered: The message for `blocks`, if it has already been rendered.
             modal_title: If given, the reply opens in a modal with this title. A reply with a table is
                 always sent as a message, because modals cannot show tables. If Slack rejects the table, its

@@ -75,7 +75,6 @@ def format_notice_time(send_at: datetime, now: datetime) -> LazyText:
     """Format the time of a `PlannedNotice`.
 
     Args:
-        send_at: When it is sent.
         now: The current time. Anything up to it is "Now".
     """
     return Text("Now") if send_at <= now else Text("{time}", time=ShortDateTime(send_at))

@@ -89,7 +89,6 @@ def parse_datetime(
     Typos are never corrected, and a date in the past is returned like any other.
 
     Args:
-        text: The phrase to parse.
         now: The current time, timezone-aware.
         timezone: The user's time zone. One named in the text takes precedence.
         language: The language to try first, before the other input languages.

@@ -121,7 +121,6 @@ def hash_personal_value(salt: str, field: str, value: str) -> str:
     Args:
         salt: The random salt that is stored with the value.
         field: The name of the value in the entry.
-        value: The personal value.
 
     Returns:
         A SHA-256, in hexadecimal.

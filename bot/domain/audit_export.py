@@ -104,7 +104,6 @@ def format_audit_file(group_name: str, head: str, bodies: Iterable[tuple[str, bo
     """Format the file in which an audit log is published.
 
     Args:
-        group_name: The name of the group.
         head: The hash of the last entry.
         bodies: The canonical body of each entry, and whether it is public. Of the others, only the digest
             is written.

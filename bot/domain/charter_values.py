@@ -171,9 +171,6 @@ def parse_appeal_stage(text: str) -> AppealStage:
     Args:
         text: Such as "the liaison with 3 people within 14 days". The last two parts are optional.
 
-    Returns:
-        The stage.
-
     Raises:
         ValueError: The text is empty, or its duration is invalid.
     """
@@ -195,9 +192,6 @@ def parse_quorum_rule(value: Any) -> QuorumRule:
 
     Args:
         value: Text such as "1/2", "1/2, or 3 after 3 days" or "1/2, or the usual number after 3 days".
-
-    Returns:
-        The rule.
 
     Raises:
         ValueError: The value is not text, or its share or duration is invalid.

@@ -33,7 +33,6 @@ def read_addressed_message(parser: CommandParser[Any], text: str, mention_patter
     """Return the command that follows the bot's mention, or else precedes it, without polite words.
 
     Args:
-        parser: The engine's parser.
         text: The message. Without a mention, all of it is addressed to the bot.
         mention_pattern: A regular expression without groups for the platform's mention of the bot.
     """

@@ -50,7 +50,6 @@ async def add_delivery_status(
         reply: The handler's reply.
         messages: The messages that the command queued.
         store: The database, which is polled for their status.
-        clock: The source of time.
         max_wait: How long to wait. It is tripled for channels if the reply claims that something was
             posted. With zero, the messages are sent after the reply, which then mentions only known
             obstacles.
@@ -173,7 +172,6 @@ def add_undelivered_notes(
         reply: The handler's reply.
         pending: The status of each message that has not arrived.
         outages: The outages that affect the command's messages.
-        now: The current time.
         capabilities: The platforms' capabilities, which determine the suggested remedies.
         none_posted: Whether no channel has received anything.
     """
@@ -223,7 +221,6 @@ def explain_delivery_failure(
     Args:
         failure_reason: The stored `GatewayError.failure_reason`.
         channel: The message's destination.
-        capabilities: The platforms' capabilities.
         is_dead_letter: Whether the message is no longer retried automatically.
     """
     failure, detail = parse_failure_reason(failure_reason)

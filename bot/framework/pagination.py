@@ -43,7 +43,6 @@ def make_pagination_buttons(draft_key: str, page: int, page_count: int) -> tuple
     Args:
         draft_key: The key of the draft that holds the request.
         page: The current page, counted from 1.
-        page_count: The number of pages.
     """
     buttons = []
     if page > 1:

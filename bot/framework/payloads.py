@@ -29,7 +29,6 @@ def encode_payload(path: str, values: Iterable[tuple[str, str]], select_param: s
     """Encode a command and its arguments as the payload of a button or a select menu.
 
     Args:
-        path: The command's path.
         values: Its arguments, as `(name, value)` pairs.
         select_param: For a select menu, the parameter that receives the picked value.
 

@@ -28,7 +28,6 @@ class DailyQuota:
     new_member_limit: int
     """The limit for non-members, and for members within `bot.domain.members.NEW_MEMBER_PERIOD`."""
     facilitator_limit: int
-    """The daily limit for facilitators."""
     format_limit_reached: Callable[[int], LazyText]
     """`(count)`: the error message for a caller who has reached the limit, including what to do next."""
     audit_kinds: tuple[AuditKind, ...] = ()
@@ -51,7 +50,6 @@ def require_remaining_quota(
 
     Args:
         ctx: The caller's context, which must have a group.
-        quota: The limits.
         *buttons: Buttons to offer with the error.
         used: Today's usage, if it cannot be counted from the audit log.
         exempt_count: How many of today's audit entries do not count.

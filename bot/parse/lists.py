@@ -20,7 +20,7 @@ OUTSIDE_PARENTHESES: Final = r"(?![^()\n]{0,60}\w\w\))"
 """Follows a separator in a pattern, to keep `Kaja (Reef, Oslo)` whole."""
 _COMMA_IN_NUMBER: Final = re.compile(r"(?<=\d),(?=\d)")
 _PLACEHOLDER: Final = "\ue001"
-"""Stands in for a comma that does not separate: in a number, or in `Blue (new, round)`."""
+"""The placeholder for a comma that does not separate: in a number, or in `Blue (new, round)`."""
 
 
 def parse_list(text: str, *, keep_markers: bool = False) -> tuple[str, ...]:

@@ -57,7 +57,6 @@ def format_unknown_name(ctx: CommandContext[Any], text: str, *, accepts_new_memb
     """Explain that a name matches nobody, and how to refer to the person instead.
 
     Args:
-        ctx: The command context.
         text: The name as it was typed.
         accepts_new_members: Whether the command accepts people who are not members yet.
     """

@@ -1,4 +1,4 @@
-"""Days that stand in for an id, as in `apologies 9 february`."""
+"""Days that are given instead of an id, as in `apologies 9 february`."""
 
 from __future__ import annotations
 

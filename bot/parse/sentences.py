@@ -49,7 +49,6 @@ def match_sentence(
     """Match the unnamed tokens of a line against the command's sentences.
 
     Args:
-        signature: The command.
         tokens: The tokens that belong to no `name:value`.
         named: The arguments that were given by name. A template may demand one: `to:me`.
 

@@ -80,7 +80,6 @@ class CheckResult:
     subject: str
     """What was checked."""
     finding: str
-    """What the check found."""
     remedy: str = ""
     """How to fix the problem, or "" if there is none."""
     is_warning: bool = False

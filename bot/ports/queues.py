@@ -159,7 +159,6 @@ class JobQueue(Protocol):
         """Lease due jobs of the most urgent priority that has any, oldest first.
 
         Args:
-            now: The current time.
             limits: The largest batch for each priority. A priority that is left out is not claimed.
         """
 
@@ -177,7 +176,6 @@ class JobQueue(Protocol):
         """Lease a platform's due messages of the most urgent priority that has any.
 
         Args:
-            now: The current time.
             limits: The largest batch for each priority. A priority that is left out is not claimed.
             platform: The platform's name.
             busy: Addresses to leave out.

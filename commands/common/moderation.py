@@ -29,8 +29,6 @@ def record_hiding(
     """Log that the caller hides a text, notify its author, and return the number of the audit entry.
 
     Args:
-        ctx: The caller's context.
-        kind: The kind of the audit entry.
         entity: What the text belongs to.
         facts: Further facts of the entry. They must not repeat the text.
         author_number: The participant who wrote it.

@@ -46,8 +46,6 @@ def add_erased_accounts(
     """Store the hashes of accounts that were erased or unlinked.
 
     Args:
-        session: The transaction.
-        accounts: The accounts.
         removed_from: The ids of the groups that had removed their person, who needs approval to rejoin them.
         new_key: A random key, which becomes the secret if there is none yet.
         erased: Whether imports must skip the accounts, too.

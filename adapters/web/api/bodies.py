@@ -77,7 +77,6 @@ def make_body_model(
     "Post it anyway?".
 
     Args:
-        signature: The command.
         omitted: The parameters that the URL supplies.
         id_prefixes: The letter of each kind of entity's short ids, or "" if it has none.
     """

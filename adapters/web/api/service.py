@@ -91,8 +91,6 @@ class ApiService(Generic[T]):
     """What the API's routes do: authenticate, read and write.
 
     Args:
-        engine: The engine.
-        clock: The clock.
         can_create_group: Returns whether an account may create a group outside a chat.
     """
 

@@ -56,7 +56,6 @@ class HttpServer:
     """Uvicorn, serving an application in the running event loop. It is also an async context manager.
 
     Args:
-        app: The ASGI application.
         host: The name or address to listen on.
         port: The port to listen on. With 0 the system chooses one, and `start` stores it in `port`.
         trusted_proxy: The network whose `X-Forwarded-For` header is believed.

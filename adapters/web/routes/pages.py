@@ -34,7 +34,6 @@ def create_router(pages: PublicPages[T], find_reader: Callable[..., Awaitable[Pa
     """Create the routes for the installed features. They match every path, so include them last.
 
     Args:
-        pages: Renders the pages.
         find_reader: The dependency that returns the signed-in user, or None for the public.
     """
     router = create_page_router()

@@ -92,7 +92,6 @@ class Verdict:
     reason: ResultReason
     voted_count: int
     eligible_count: int
-    """The number of eligible voters."""
     in_favor_count: int
     """The votes in favour: yes, agree, or "I can live with it"."""
     against_count: int
@@ -101,7 +100,6 @@ class Verdict:
     required_count: int = 0
     blocking_count: int = 0
     resolved_objection_count: int = 0
-    """The number of resolved objections."""
     resolved_before_edit_count: int = 0
     """How many of those were resolved for an earlier version of the text."""
     overruled_objection_count: int = 0

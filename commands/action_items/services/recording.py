@@ -44,7 +44,6 @@ def record_change(
     Args:
         ctx: The caller, who is not told of their own change.
         item: The action item after the change.
-        kind: The kind of the audit entry.
         before: The participants who were responsible for it before the change.
         facts: The facts of the audit entry.
         assigner: The participant whom new assignees get it from. None means the caller.

@@ -264,11 +264,9 @@ def render_details(
     """Render an action item's details, with the buttons that the viewer may use.
 
     Args:
-        item: The action item.
         notes: The progress notes that the viewer may see, oldest first.
         access: The viewer's relation to it.
         viewer: The viewer's membership, if they have one.
-        now: The current time.
         is_public: Whether the viewer is outside the group. The link to the source message is then hidden.
     """
     facts = FieldList(

@@ -49,8 +49,6 @@ def render_list(
     Args:
         rows: Each item, with the reader's relation to it.
         query: What was asked for.
-        group_id: The group.
-        now: The current time.
         counts: The numbers of open items on all pages.
         has_more: Whether another page follows.
     """

@@ -17,7 +17,6 @@ def enqueue_decision_events(ctx: Context, subject: str) -> None:
     A decision that is older than the webhook is sent only if it is public or was sent before.
 
     Args:
-        ctx: The job's context.
         subject: The group's id and the decision's short id, such as `3/D-1`.
     """
     group_id, _, short_id = subject.partition("/")

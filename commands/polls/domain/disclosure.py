@@ -70,7 +70,6 @@ def disclose_to_members(result: PollResult, rules: PollRules, *, is_about_office
 
     Args:
         result: The full result.
-        rules: The poll's rules.
         is_about_office: Whether it is an election or a recall, whose totals need five votes.
     """
     if not rules.is_secret:

@@ -40,7 +40,6 @@ def find_agreed_time(tx: UnitOfWork, poll_key: str) -> AgreedMeetingTime | None:
     """Return the time that an availability poll selected.
 
     Args:
-        tx: The unit of work.
         poll_key: The key of a poll that has ended.
 
     Returns:

@@ -17,9 +17,6 @@ from storage.polls.states import VoteVisibility
 def list_email_vote_choices(poll: Poll) -> tuple[str, ...]:
     """List the choices that can be cast by replying to an email.
 
-    Args:
-        poll: The poll.
-
     Returns:
         The choices in stored form. Empty if the ballot needs the web page, as a secret one does.
     """
@@ -28,9 +25,6 @@ def list_email_vote_choices(poll: Poll) -> tuple[str, ...]:
 
 def make_answer_buttons(poll: Poll) -> tuple[Button, ...]:
     """Build a button for each answer that a link in an email can preselect.
-
-    Args:
-        poll: The poll.
 
     Returns:
         Nothing unless the ballot is a single choice. A secret ballot has none either, because mail filters and
@@ -51,7 +45,6 @@ def format_email_choice(poll: Poll, choice: str) -> LazyText:
     """Format a choice as a voter would write it in an email.
 
     Args:
-        poll: The poll.
         choice: The choice in stored form, such as "yes" or "#2".
 
     Returns:
@@ -67,11 +60,7 @@ def format_email_choice(poll: Poll, choice: str) -> LazyText:
 
 
 def format_reply_warning(poll: Poll) -> LazyText | None:
-    """Warn that a reply cannot object, if the poll can pass without its author.
-
-    Args:
-        poll: The poll.
-    """
+    """Warn that a reply cannot object, if the poll can pass without its author."""
     # One sentence serves both, so that an email with a record and a proposal says it once.
     warning = Text("You cannot object or dispute by replying. Use the link instead.")
     return warning if poll.is_record or is_silence_agreement(poll) else None

@@ -23,7 +23,7 @@ class DoubleRole(NamedTuple):
 
 
 class CoincidingLists(NamedTuple):
-    """Two rotations whose lists give most turns to the same people, which starting the newer one later can mend."""
+    """Two rotations whose lists give most turns to the same people. Starting the newer one later can fix that."""
 
     older: Rotation
     newer: Rotation

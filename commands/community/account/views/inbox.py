@@ -64,7 +64,6 @@ def render_inbox(
         groups: The person's groups.
         join_button: A button to join or create a group here, if that is possible.
         footer_buttons: The buttons at the bottom.
-        now: The current time.
         is_page: Whether it is for a web page.
     """
     offset = (page - 1) * PAGE_SIZE

@@ -50,7 +50,6 @@ async def save_in_batches(
     """Save items in batches, and return the step that makes the reply. All changes share one announcement.
 
     Args:
-        steps: The command's step runner.
         items: One item for each person. There is at least one batch, even if it is empty.
         save: Saves one batch.
         finish: Makes the reply from the results of `save`.

@@ -154,7 +154,6 @@ def render_import_preview(
         unchanged: The names of members who stay as they are.
         errors: A message for each invalid line.
         draft: The key of the saved command.
-        pasted: The list.
         left_out: The people whom it marks as inactive.
         doubtful: The entries with a value that could not be used.
         voters_to_check: The entries that give a vote, and have a value that was taken for an organisation.

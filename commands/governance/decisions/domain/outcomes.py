@@ -61,7 +61,6 @@ def find_designation_exclusion_reason(
     Matters of judgement, such as the size of "a small minority", are left to the person who determines the outcome.
 
     Args:
-        outcome: The designation to check.
         designations: All designations of the charter. They decide how "consensus" is understood.
         evidence: The poll's votes and objections.
     """

@@ -60,7 +60,6 @@ def apply_request_event(
     """Record an event by the request's group, log it for every party, and notify them.
 
     Args:
-        ctx: The command context.
         side: The acting group's side of the request.
         kind: What happened.
         text: The response, reason or note that goes with the event.

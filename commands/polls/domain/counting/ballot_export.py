@@ -45,7 +45,6 @@ def export_ballots(
         short_id: The poll's short id, used as the file name.
         question: The title of the BLT file.
         options: The option labels.
-        rules: The poll's rules.
         votes: Tuples of voter name, stored choice and number of ballots. Names are empty in a secret poll.
 
     Returns:

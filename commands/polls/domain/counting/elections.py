@@ -41,7 +41,6 @@ def count_election(
     """Count ranked ballots by the poll's tally method.
 
     Args:
-        rules: The poll's rules.
         options: The option labels.
         ranking_counts: Each ranking as a stored choice, with its number of ballots.
     """

@@ -69,7 +69,6 @@ def count_quorum(rules: PollRules, roll: RollSize, decision_quorum: int) -> int:
     """Return the fewest votes that meet all of a poll's quorums. This is the figure that people are shown.
 
     Args:
-        rules: The poll's rules.
         roll: The size of the whole roll.
         decision_quorum: The decision quorum that applies, as `calculate_effective_quorum` returns it.
     """

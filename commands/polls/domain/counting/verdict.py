@@ -53,7 +53,6 @@ def count_poll(
     Abstaining and standing aside count towards the quorum.
 
     Args:
-        rules: The poll's rules.
         options: The option labels, if the method has options.
         roll: The size of each stakeholder group on the voter roll.
         counts: The aggregated ballots.
@@ -115,11 +114,9 @@ def determine_result(
     The first rule that fails supplies the verdict.
 
     Args:
-        rules: The poll's rules.
         overall: The totals of all voters.
         group_rows: The totals of each stakeholder group.
         merged_row: The combined totals of the groups whose counts are withheld, if any.
-        objections: The objections to the poll.
         election_result: The result of counting the rankings, in a ranked poll.
     """
     if rules.is_uncontested_election:

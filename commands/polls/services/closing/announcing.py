@@ -75,7 +75,6 @@ def announce_changed_outcome(ctx: Context, poll: Poll) -> None:
     pending leaves the poll out, so nothing is announced twice.
 
     Args:
-        ctx: The context of the command or job.
         poll: The poll whose outcome changed.
     """
     subject = ctx.generate_key()

@@ -29,7 +29,6 @@ def cast_objection_vote(ctx: Context, poll: Poll, reason: str) -> None:
     Args:
         ctx: The objector's context.
         poll: An open poll. The caller must be on the roll.
-        reason: The reason for the objection.
     """
     voter = find_own_voter(ctx, poll)
     assert voter is not None, "only eligible voters can object"
@@ -41,7 +40,6 @@ def withdraw_objection_vote(ctx: Context, poll_key: str) -> tuple[Button, ...]:
 
     Args:
         ctx: The objector's context.
-        poll_key: The key of the poll.
 
     Returns:
         Buttons for voting again. Empty if the poll is not open, or the caller cannot vote or has cast another vote.
