@@ -23,6 +23,7 @@ from statistics import median
 from urllib.parse import urlencode
 
 from aiohttp import ClientError, ClientSession, web
+from typing_extensions import override
 
 from adapters.common.links.claims import SessionClaims
 from adapters.common.links.signing import LinkSigner
@@ -76,6 +77,7 @@ class AttackResult:
     status_counts: Mapping[str, int]
     peak_megabytes: int
 
+    @override
     def __str__(self) -> str:
         wall, cpu = [vote.wall_seconds for vote in self.votes], [vote.cpu_seconds for vote in self.votes]
         numbers = median(wall), max(wall), median(cpu), max(cpu)

@@ -9,6 +9,8 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
+from typing_extensions import override
+
 from adapters.console.gateway import CONSOLE_PLATFORM, RecordingGateway
 from adapters.console.simulation import make_console_account
 from benchmarks.group_builder import CREATOR, BenchGroup, format_voter_name, temporary_folder
@@ -40,6 +42,7 @@ class ThrottledGateway(RecordingGateway):
     is_sending_privately: asyncio.Event = field(default_factory=asyncio.Event)
     has_card: asyncio.Event = field(default_factory=asyncio.Event)
 
+    @override
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         async with self.queue:
             await asyncio.sleep(1 / REQUESTS_PER_SECOND)

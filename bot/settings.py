@@ -31,6 +31,7 @@ from pydantic_settings import (
     SettingsConfigDict,
     SettingsError,
 )
+from typing_extensions import override
 
 from bot.contracts.webhooks import IpNetworks
 
@@ -441,6 +442,7 @@ class Settings(BaseSettings):
         )
 
     @classmethod
+    @override
     def settings_customise_sources(
         cls,
         settings_cls: type[BaseSettings],

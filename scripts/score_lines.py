@@ -20,6 +20,8 @@ from enum import Enum
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from typing_extensions import override
+
 from bot.errors import ErrorCode
 from bot.frozen import frozen
 from bot.ports.clock import Clock
@@ -74,6 +76,7 @@ class LineResult:
     """Summaries of the new audit entries, such as `poll.opened P-1 closes=2026-12-04T23:59`."""
     verdict: Verdict
 
+    @override
     def __str__(self) -> str:
         reply_text = " / ".join(self.answer.splitlines())
         return (

@@ -19,6 +19,7 @@ import jinja2
 from jinja2 import BytecodeCache, ChoiceLoader, Environment, PackageLoader, StrictUndefined
 from jinja2.bccache import Bucket
 from markupsafe import Markup
+from typing_extensions import override
 
 from adapters.common.html.markdown import render_markdown
 from adapters.common.html.markup import HtmlMarkup, render_inline
@@ -109,10 +110,12 @@ def _encode_payload(path: str, values: Iterable[tuple[str, str]], select_param: 
 class _TemplateCache(BytecodeCache):
     """The compiled templates. Jinja2 itself discards one whose source has changed."""
 
+    @override
     def load_bytecode(self, bucket: Bucket) -> None:
         if content := self._get_entry(bucket).read():
             bucket.bytecode_from_string(content)
 
+    @override
     def dump_bytecode(self, bucket: Bucket) -> None:
         self._get_entry(bucket).write(bucket.bytecode_to_string())
 

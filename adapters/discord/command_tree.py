@@ -14,6 +14,7 @@ from typing import Any, Final, Protocol
 
 import discord
 from discord import app_commands
+from typing_extensions import override
 
 from adapters.discord import internals
 from adapters.discord.manifest import (
@@ -64,6 +65,7 @@ class CommandListener(Protocol):
 class ManifestTranslator(app_commands.Translator):
     """The translator that supplies the manifest's translations to discord.py."""
 
+    @override
     async def translate(
         self,
         string: app_commands.locale_str,

@@ -18,6 +18,7 @@ from typing import Any, Final
 
 import discord
 from discord import app_commands
+from typing_extensions import override
 
 from adapters.common.clock_skew import add_clock_skew_tracing
 from adapters.common.errors import log_error_with_reference, render_error_notice
@@ -79,6 +80,7 @@ class ListeningCommandTree(ManifestCommandTree):
         self._listening_client = client
         self._dispatcher = dispatcher
 
+    @override
     async def interaction_check(self, interaction: discord.Interaction, /) -> bool:
         """Track the interaction's task, and reject the interaction if it is malformed or outdated."""
         self._listening_client.track_current_task()
@@ -87,6 +89,7 @@ class ListeningCommandTree(ManifestCommandTree):
         await self._dispatcher.reject_interaction(interaction, "unknown command or malformed options")
         return False
 
+    @override
     async def on_error(self, interaction: discord.Interaction, error: app_commands.AppCommandError, /) -> None:
         """Report a callback's exception, or reject an interaction that reached no callback."""
         if isinstance(error, app_commands.CommandInvokeError):
@@ -113,6 +116,7 @@ class EventListeningClient(DiscordClient):
         self.report_ready: Callable[[str], None] = lambda name: None
         self.tree = ListeningCommandTree(self, manifest, dispatcher)
 
+    @override
     async def setup_hook(self) -> None:
         """Install the translator, which `CommandTree.sync` uses, and ask for member events if that is allowed."""
         await self.tree.set_translator(ManifestTranslator())
@@ -189,6 +193,7 @@ class EventListeningClient(DiscordClient):
         """Retry blocked channels when the bot's own roles change. No other member is cached."""
         self._member_events.retry_blocked_channels(after.guild.id)
 
+    @override
     async def on_error(self, event: str, /, *args: Any, **kwargs: Any) -> None:
         """Pass a listener's exception to `report_error`."""
         await self.report_error(sys.exception(), args[0] if event == "on_interaction" else None)
@@ -223,6 +228,7 @@ class EventListeningClient(DiscordClient):
         if interaction is not None:
             await responses.send_error_notice(interaction, render_error_notice(reference))
 
+    @override
     async def close(self) -> None:
         """Stop receiving events, finish the responses in progress, then close the HTTP session that they use.
 

@@ -7,6 +7,8 @@ from dataclasses import field
 from datetime import datetime
 from typing import Final
 
+from typing_extensions import override
+
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
 from adapters.discord.page_ids import PageIds
 from adapters.discord.terminology import PLAIN_MARKUP, PlainDiscordMarkup
@@ -45,10 +47,12 @@ class DiscordMarkup(PlainDiscordMarkup, EmojiMarkup):
     mentioned_user_ids: list[str] = field(default_factory=list)
     """The users mentioned so far. The message may notify only these."""
 
+    @override
     def render_user_text(self, text: str) -> str:
         """Escape user input."""
         return escape_markdown(text)
 
+    @override
     def render_code(self, text: str, locale: UserLocale) -> str:
         """Format a code span. A command starts with a clickable mention if its id is known."""
         command, rest = self.command_mentions.split_command_name_and_options(text, locale.language)
@@ -56,10 +60,12 @@ class DiscordMarkup(PlainDiscordMarkup, EmojiMarkup):
             return f"{command_mention} {_format_code_span(rest)}".rstrip()
         return _format_code_span(f"/{command} {rest}".rstrip() if command else rest)
 
+    @override
     def render_bold(self, rendered: str) -> str:
         """Make formatted text bold, unless it is empty or contains a block quote."""
         return f"**{rendered}**" if rendered and "\n> " not in rendered else rendered
 
+    @override
     def render_change(self, rendered: str, *, is_inserted: bool) -> str:
         """Emphasise inserted words, and strike out deleted ones."""
         return self.render_bold(rendered) if is_inserted else f"~~{rendered}~~"
@@ -72,6 +78,7 @@ class DiscordMarkup(PlainDiscordMarkup, EmojiMarkup):
         """Format lines of user text as a block quote."""
         return format_block_quote(rendered)
 
+    @override
     def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Format a masked link to a URL or a Discord message.
 
@@ -84,6 +91,7 @@ class DiscordMarkup(PlainDiscordMarkup, EmojiMarkup):
             return rendered
         return f"[{rendered}]({make_message_jump_url(target)})"
 
+    @override
     def render_mention(self, account: AccountRef) -> str:
         """Format a user mention and allow it to notify. Other platforms' accounts become plain text."""
         if account.platform != PLATFORM or not account.user.isdecimal():
@@ -92,6 +100,7 @@ class DiscordMarkup(PlainDiscordMarkup, EmojiMarkup):
             self.mentioned_user_ids.append(account.user)
         return f"<@{account.user}>"
 
+    @override
     def render_channel(self, channel: ChannelRef, locale: UserLocale) -> str:
         """Format a channel or thread mention. Other platforms' channels become plain text."""
         channel_id = channel.thread or channel.channel
@@ -99,10 +108,12 @@ class DiscordMarkup(PlainDiscordMarkup, EmojiMarkup):
             return self.render_user_text(PLAIN_MARKUP.render_channel(channel, locale))
         return f"<#{channel_id}>"
 
+    @override
     def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Format a full timestamp, which Discord shows in each viewer's time zone."""
         return f"<t:{int(instant.timestamp())}:F>"
 
+    @override
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a short date.
 
@@ -119,31 +130,38 @@ class DiscordMarkup(PlainDiscordMarkup, EmojiMarkup):
 class NotificationMarkup(DiscordMarkup):
     """The formatter for push notifications, which render mentions but no other markup."""
 
+    @override
     def render_user_text(self, text: str) -> str:
         """Return user input unescaped, but with masked links broken up."""
         return text.replace("](", "] (")  # A masked link could hide its target wherever this line is shown.
 
+    @override
     def render_code(self, text: str, locale: UserLocale) -> str:
         """Format a code span as plain text, with commands in Discord's syntax."""
         command, rest = self.command_mentions.split_command_name_and_options(text, locale.language)
         return f"/{command} {rest}".rstrip() if command else rest
 
+    @override
     def render_bold(self, rendered: str) -> str:
         """Return the text unchanged."""
         return rendered
 
+    @override
     def render_badge(self, badge: LazyText, locale: UserLocale) -> str:
         """Format a badge as plain text, because a notification has no layout."""
         return f"⟦{self.render_user_text(format_badge_label(badge, locale))}⟧"
 
+    @override
     def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Return the label without the link."""
         return rendered
 
+    @override
     def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Format a time as plain text."""
         return PLAIN_MARKUP.render_datetime(instant, locale)
 
+    @override
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a date as plain text, naming the time zone where it has a time."""
         return format_date_with_city(date, locale)

@@ -6,6 +6,8 @@ import hashlib
 from collections.abc import Iterable, Mapping
 from typing import Any, Final, Self
 
+from typing_extensions import override
+
 from adapters.common.pagination import MAX_MESSAGE_PAGES
 from bot.frozen import frozen
 
@@ -31,6 +33,7 @@ class PageIds:
     overflow_message_ids: tuple[str, ...] = ()
     is_overflow_in_thread: bool = False
 
+    @override
     def __str__(self) -> str:
         if self.is_overflow_in_thread:
             return self.first_message_id + _THREAD_SEPARATOR + _PAGE_SEPARATOR.join(self.overflow_message_ids)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
+from typing_extensions import override
+
 from bot.contracts.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup
 
@@ -11,6 +13,7 @@ from bot.rendering.formatter import PlainMarkup
 class PlainDiscordMarkup(PlainMarkup):
     """Plain text with Discord's terminology, for labels and other fields that show no Markdown."""
 
+    @override
     def render_trusted_text(self, text: str, locale: UserLocale) -> str:
         """Replace our terms with Discord's own. In French, Discord calls a channel "salon"."""
         if "cana" not in text or not locale.language.startswith("fr"):

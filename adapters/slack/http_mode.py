@@ -16,6 +16,7 @@ from fastapi.responses import PlainTextResponse
 from slack_bolt.adapter.fastapi.async_handler import AsyncSlackRequestHandler
 from slack_bolt.async_app import AsyncApp
 from slack_sdk import signature
+from typing_extensions import override
 
 from bot.ports.clock import Clock
 
@@ -35,6 +36,7 @@ class _SignatureClock(signature.Clock):
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
 
+    @override
     def now(self) -> float:
         return self._clock.now().timestamp()
 

@@ -14,6 +14,7 @@ from slack_sdk.oauth.installation_store import Bot
 from slack_sdk.oauth.installation_store import Installation as OAuthInstallation
 from slack_sdk.oauth.installation_store.async_installation_store import AsyncInstallationStore
 from slack_sdk.oauth.state_store.async_state_store import AsyncOAuthStateStore
+from typing_extensions import override
 
 from adapters.slack.workspaces import Installation
 from bot.ports.store import UnavailableError
@@ -41,6 +42,7 @@ class InstallationStore(AsyncInstallationStore):
         self._vault = vault
         self._cache: dict[str, tuple[float, Installation | None]] = {}
 
+    @override
     async def async_save(self, installation: OAuthInstallation) -> None:
         """Store a new installation, without the installer. An org-wide one is also indexed by its bot user id.
 
@@ -55,6 +57,7 @@ class InstallationStore(AsyncInstallationStore):
             await self._vault.put(ENTERPRISE_BY_BOT_USER_VAULT_NAMESPACE, bot.bot_user_id, _get_key(bot))
         log.info("installed", extra={"action": "slack_installed"})
 
+    @override
     async def async_save_bot(self, bot: Bot) -> None:
         """Store the token of a workspace or organisation."""
         await self._vault.put(INSTALLATIONS_VAULT_NAMESPACE, _get_key(bot), json.dumps(vars(bot)))
@@ -120,10 +123,12 @@ class SignedStateStore(AsyncOAuthStateStore):
         self._vault = vault
         self._signer = TimestampSigner(secret, "slack install")
 
+    @override
     async def async_issue(self, *args: object, **kwargs: object) -> str:
         """Return a new state."""
         return self._signer.sign(generate_key()).decode()
 
+    @override
     async def async_consume(self, state: str) -> bool:
         """Mark a state as used, and return whether it was genuine, recent and unused."""
         try:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Self
 
+from typing_extensions import override
+
 from bot.frozen import frozen
 
 _PAGE_SEPARATOR = "+"
@@ -23,6 +25,7 @@ class PageIds:
     overflow_message_timestamps: tuple[str, ...] = ()
     is_limited_to_one_page: bool = False
 
+    @override
     def __str__(self) -> str:
         pages = _PAGE_SEPARATOR.join(
             (

@@ -19,6 +19,7 @@ from slack_sdk.socket_mode.aiohttp import SocketModeClient
 from slack_sdk.socket_mode.request import SocketModeRequest
 from slack_sdk.socket_mode.response import SocketModeResponse
 from slack_sdk.web.async_client import AsyncWebClient
+from typing_extensions import override
 
 from adapters.common.proxy import find_proxy
 from adapters.slack.errors import AUTH_ERROR_CODES, get_error_code
@@ -46,6 +47,7 @@ class _BackoffClient(SocketModeClient):
     _opened_at = 0.0
     _short_connections = 0
 
+    @override
     async def issue_new_wss_url(self) -> str:
         self._short_connections = (
             self._short_connections + 1 if time.monotonic() - self._opened_at < MIN_STABLE_CONNECTION_SECONDS else 0

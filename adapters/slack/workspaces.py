@@ -16,6 +16,7 @@ from slack_sdk.http_retry.async_handler import AsyncRetryHandler
 from slack_sdk.http_retry.builtin_async_handlers import AsyncConnectionErrorRetryHandler
 from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.web.async_slack_response import AsyncSlackResponse
+from typing_extensions import override
 
 from adapters.common.clock_skew import add_clock_skew_tracing
 from adapters.common.errors import find_certificate_remedy
@@ -71,6 +72,7 @@ class NotInstalledError(Exception):
 
 
 class _Client(AsyncWebClient):
+    @override
     async def api_call(self, api_method: str, **kwargs: Any) -> AsyncSlackResponse:
         try:
             return await super().api_call(api_method, **kwargs)

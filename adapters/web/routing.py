@@ -15,6 +15,7 @@ from fastapi import APIRouter, HTTPException, Request, Response
 from fastapi.routing import APIRoute
 from starlette.convertors import StringConvertor, register_url_convertor
 from starlette.requests import cookie_parser
+from typing_extensions import override
 
 from adapters.common.errors import log_error_with_reference
 from adapters.common.http import get_path, get_query
@@ -62,6 +63,7 @@ class PageError(Exception):
 
 
 class _PageRoute(APIRoute):
+    @override
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
         handler = super().get_route_handler()
 

@@ -9,6 +9,8 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import NoReturn
 
+from typing_extensions import override
+
 from bot import __version__
 from bot.app import deliveries, export, verify
 
@@ -37,6 +39,7 @@ EXIT_USAGE = 2
 class _Parser(ArgumentParser):
     """An argument parser that reports errors in one line, without the usage text."""
 
+    @override
     def error(self, message: str) -> NoReturn:
         """Print the message with a pointer to `--help`, and exit."""
         self.exit(EXIT_USAGE, f"{self.prog}: {message}. See: {self.prog} --help\n")

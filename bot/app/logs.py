@@ -7,6 +7,8 @@ import re
 from collections.abc import Callable
 from functools import cached_property
 
+from typing_extensions import override
+
 from bot.ports.store import UnavailableError
 
 _OWN_LOGGER_NAMES = ("bot", "adapters", "commands", "storage")
@@ -45,6 +47,7 @@ class LogFormatter(logging.Formatter):
         super().__init__()
         self._as_json = as_json
 
+    @override
     def format(self, record: logging.LogRecord) -> str:
         """Render a record with its fields and the current request id."""
         return hide_url_credentials(self._formatter.format(record))

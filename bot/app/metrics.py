@@ -9,6 +9,7 @@ from typing import Final
 from prometheus_client import CollectorRegistry, Histogram, Info, Metric, ProcessCollector, generate_latest
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily
 from prometheus_client.registry import Collector
+from typing_extensions import override
 
 from bot import __version__
 from bot.engine.dispatcher import Engine
@@ -27,6 +28,7 @@ class _SnapshotCollector(Collector):
 
     metrics: Iterable[Metric] = ()
 
+    @override
     def collect(self) -> Iterable[Metric]:
         return self.metrics
 

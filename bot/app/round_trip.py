@@ -9,6 +9,8 @@ from contextlib import AsyncExitStack
 from tempfile import TemporaryDirectory
 from typing import Final, NoReturn
 
+from typing_extensions import override
+
 from adapters.web.http.server import HttpServer
 from bot.app.bootstrap import build_app
 from bot.app.http import HttpPlatform, create_http_app
@@ -34,6 +36,7 @@ _POLL_INTERVAL_SECONDS: Final = 0.5
 class _CheckOnlyEngine(Engine[UnitOfWork]):
     """An engine that answers only the test button, because it does not have the groups' data."""
 
+    @override
     async def _parse_request(self, request: Request) -> NoReturn:
         """Refuse every command."""
         text = Text("Convenor is being tested. Nothing was changed. Please try again in a few minutes.")

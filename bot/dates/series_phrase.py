@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing_extensions import override
+
 from bot.dates.predicates import parse_series_length, split_series_phrase
 from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.errors import ParseError
@@ -17,6 +19,7 @@ class SeriesPhrase:
     until: str = ""
     """The last day, or a length such as "for 4 weeks"."""
 
+    @override
     def __str__(self) -> str:
         """Return a phrase that `parse_series_phrase` reads back as this one."""
         return join_series_phrase(self.recurrence.rule, self.starts, self.until)

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from typing_extensions import override
+
 from bot.dates.durations import is_duration, parse_duration_minutes
 from bot.dates.predicates import is_date_or_recurrence, is_recurrence, parse_series_length, split_series_phrase
 from bot.dates.series_phrase import join_series_phrase
@@ -60,6 +62,7 @@ class TimeRange:
     duration_minutes: int | None = None
     """The duration: None if it was not given, and 0 if the range ends before it begins."""
 
+    @override
     def __str__(self) -> str:
         """Return a phrase that `parse_time_range` reads back as this range."""
         return (

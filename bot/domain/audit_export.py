@@ -16,6 +16,8 @@ from datetime import datetime
 from itertools import accumulate
 from typing import Any, Final, NoReturn
 
+from typing_extensions import override
+
 from bot.domain import audit_chain
 from bot.frozen import frozen
 
@@ -32,6 +34,7 @@ class AuditCheckpoint:
     seq: int | None = None
     """The number of the entry, or None if only the hash was saved."""
 
+    @override
     def __str__(self) -> str:
         return self.hash if self.seq is None else f"{self.seq}-{self.hash}"
 

@@ -8,6 +8,8 @@ from datetime import timedelta
 from fractions import Fraction
 from typing import Any, Final
 
+from typing_extensions import override
+
 from bot.frozen import frozen
 from bot.i18n import LazyText, Plural
 
@@ -26,6 +28,7 @@ class AppealStage:
     min_supporters: int = 1
     """The number of people who must support an appeal to this body."""
 
+    @override
     def __str__(self) -> str:
         """Return the text that `parse_appeal_stage` accepts: "the liaison with 3 people within 14 days"."""
         support = f" with {self.min_supporters} people" if self.min_supporters > 1 else ""
@@ -48,6 +51,7 @@ class QuorumRule:
     reduced_quorum: int = 0
     """The number of voters that is then enough. 0 means the default for the group's size."""
 
+    @override
     def __str__(self) -> str:
         """Return the text that `parse_quorum_rule` accepts: "1/2, or 3 after 3 days"."""
         if self.time_until_reduced_quorum is None:

@@ -14,6 +14,8 @@ from fractions import Fraction
 from types import MappingProxyType
 from typing import Any, Final, get_type_hints
 
+from typing_extensions import override
+
 from bot.domain.charter_values import (
     SETTING_PARSERS_BY_TYPE,
     SPECIAL_SETTING_PARSERS_BY_NAME,
@@ -186,6 +188,7 @@ class CharterOverride:
     setting_path: str
     raw_value: str
 
+    @override
     def __str__(self) -> str:
         return f"{self.setting_path}={self.raw_value}"
 

@@ -15,6 +15,8 @@ from contextvars import ContextVar
 from functools import cache, lru_cache, wraps
 from typing import Any, Final, ParamSpec, TypeVar
 
+from typing_extensions import override
+
 from bot.frozen import frozen
 from bot.i18n import catalog
 
@@ -294,10 +296,12 @@ class KeywordSet(frozenset[str]):
 
     __slots__ = ()
 
+    @override
     def __contains__(self, word: object) -> bool:
         has = super().__contains__
         return has(word) or (isinstance(word, str) and any(map(has, to_english_keywords(word))))
 
+    @override
     def __or__(self, others: Iterable[object]) -> KeywordSet:
         return KeywordSet((*self, *map(str, others)))
 

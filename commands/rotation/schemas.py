@@ -5,6 +5,7 @@ from __future__ import annotations
 from enum import StrEnum
 
 from pydantic import AwareDatetime
+from typing_extensions import override
 
 from bot.domain.schemas import (
     Action,
@@ -62,6 +63,7 @@ class Turn(Exportable):
         "explanation",
     )
 
+    @override
     def to_csv_row(self) -> tuple[CsvCell, ...]:
         """Return a value for each of `csv_columns`."""
         return (

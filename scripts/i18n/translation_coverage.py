@@ -21,6 +21,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from babel.messages.catalog import Message
+from typing_extensions import override
 
 from adapters.console.gateway import RecordedMessage as ChannelPost
 from adapters.console.play import run_script_line
@@ -101,10 +102,12 @@ ben: /poll "¿Otra vez?" asap
 class LiteralOnlyMarkup(PlainMarkup):
     """A markup that omits user input and commands."""
 
+    @override
     def render_user_text(self, text: str) -> str:
         """Omit user input."""
         return ""
 
+    @override
     def render_code(self, text: str, locale: UserLocale) -> str:
         """Omit commands and short ids."""
         return ""
@@ -113,10 +116,12 @@ class LiteralOnlyMarkup(PlainMarkup):
 class MessageNumberMarkup(PlainMarkup):
     """A markup that reduces user input and commands to the messages in them, such as examples."""
 
+    @override
     def render_user_text(self, text: str) -> str:
         """Keep only the message numbers in user input."""
         return "".join(match[0] for match in MESSAGE_NUMBER.finditer(text))
 
+    @override
     def render_code(self, text: str, locale: UserLocale) -> str:
         """Keep only the message numbers in a command."""
         return self.render_user_text(text)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import pytest
+from typing_extensions import override
 
 from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef
@@ -20,21 +21,25 @@ class OutageGateway(RecordingGateway):
 
     down: bool = False
 
+    @override
     async def probe(self, address_prefix: str) -> None:
         """Fail while the platform is down."""
         if self.down:
             raise GatewayError("no route", is_outage=True)
 
+    @override
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Post a message unless the platform is down."""
         await self.probe("")
         return await RecordingGateway.post(self, channel, content)
 
+    @override
     async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Edit a message unless the platform is down."""
         await self.probe("")
         return await RecordingGateway.edit(self, message, content)
 
+    @override
     async def delete(self, message: MessageRef) -> None:
         """Delete a message unless the platform is down."""
         await self.probe("")

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
 from markupsafe import Markup
+from typing_extensions import override
 
 from adapters.common.html.markup import HtmlMarkup, render_inline
 from bot.rendering.formatter import sanitize_text
@@ -39,7 +40,8 @@ def _get_parser() -> MarkdownIt:
     from markdown_it import MarkdownIt  # Imported late: it is slow to load and rarely needed.
 
     class Parser(MarkdownIt):
-        def validateLink(self, url: str) -> bool:  # noqa: N802 - the library's name
+        @override
+        def validateLink(self, url: str) -> bool:
             return _WEB_URL.match(url) is not None
 
     parser = Parser("zero", {"breaks": True}).enable(_RULES)

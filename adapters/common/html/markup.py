@@ -13,6 +13,7 @@ from functools import cache
 from html import escape
 
 from jinja2 import Environment, PackageLoader, StrictUndefined
+from typing_extensions import override
 
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale
@@ -161,20 +162,24 @@ class HtmlMarkup:
 class PageMarkup(HtmlMarkup):
     """Inline markup for a web page. Its footer names the time zone, so its dates do not."""
 
+    @override
     def render_badge(self, badge: LazyText, locale: UserLocale) -> str:
         """Render a note as a badge, or as plain text if it has more than two words in English."""
         if len(format_badge_label(badge, UserLocale("en")).split()) > _MAX_BADGE_WORDS:
             return render_inline("remark", format_badge_label(badge, locale))
         return super().render_badge(badge, locale)
 
+    @override
     def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Render a date and time in their short form."""
         return self.render_short_date(ShortDateTime(instant), locale)
 
+    @override
     def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
         """Render a day in its short form."""
         return self.render_short_date(ShortDay(instant), locale)
 
+    @override
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a date such as "Fri 15 Jan, 19:00". The hour that daylight saving repeats keeps its offset."""
         if isinstance(date, ShortDay):
@@ -193,6 +198,7 @@ class EmailMarkup(PlainMarkup):
 
     shown_times: list[datetime] = field(default_factory=list)
 
+    @override
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a date. Only the first time of day names its city, and the hour that daylight saving repeats."""
         if not isinstance(date, ShortDay):
@@ -201,6 +207,7 @@ class EmailMarkup(PlainMarkup):
                 return format_short_date(date, locale)
         return format_date_with_city(date, locale)
 
+    @override
     def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Append the URL to the link text, unless the text already contains it."""
         return f"{rendered} {target}" if isinstance(target, str) and target not in rendered else rendered
@@ -214,6 +221,7 @@ class EmailHtmlMarkup(HtmlMarkup):
     """Dates in the year of this instant omit the year."""
     plain: EmailMarkup = field(default_factory=EmailMarkup)
 
+    @override
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Render a short date as a `<time>` element."""
         locale = replace(locale, now=self.sent_at)
@@ -225,6 +233,7 @@ class EmailHtmlMarkup(HtmlMarkup):
 class EmailSubjectMarkup(PlainMarkup):
     """Inline markup for the subject of an email."""
 
+    @override
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         """Format a date without its time of day."""
         return format_short_date(date if isinstance(date, ShortDay) else ShortDay(date.instant), locale)

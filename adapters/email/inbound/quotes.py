@@ -14,6 +14,7 @@ from typing import Final
 from urllib.parse import unquote
 
 import quotequail
+from typing_extensions import override
 
 MAX_REPLY_TEXT_LENGTH: Final = 2000
 """The number of characters of a reply to keep."""
@@ -140,18 +141,21 @@ class _TextExtractor(HTMLParser):
         self._quote_depth = 0
         self._hidden_depth = 0
 
+    @override
     def handle_starttag(self, tag: str, attrs: object) -> None:
         self._quote_depth += tag == "blockquote"
         self._hidden_depth += tag in _HIDDEN_TAGS
         if tag in _BLOCK_TAGS:
             self.lines.append("")
 
+    @override
     def handle_endtag(self, tag: str) -> None:
         self._quote_depth = max(self._quote_depth - (tag == "blockquote"), 0)
         self._hidden_depth = max(self._hidden_depth - (tag in _HIDDEN_TAGS), 0)
         if tag in _BLOCK_TAGS and tag != "br":
             self.lines.append("")
 
+    @override
     def handle_data(self, data: str) -> None:
         if self._hidden_depth or not (self.lines[-1] or data.strip()):
             return

@@ -15,6 +15,7 @@ from fastapi.routing import APIRoute
 from pydantic import create_model
 from starlette.exceptions import HTTPException
 from starlette.routing import compile_path
+from typing_extensions import override
 
 from adapters.common.http import get_path
 from adapters.web.api.bodies import make_body_model
@@ -63,6 +64,7 @@ _WEBHOOK_HEADERS: Final = {
 class _ApiRoute(APIRoute):
     """A route that authenticates before it parses the body, and answers every error with a problem."""
 
+    @override
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
         handler = super().get_route_handler()
 

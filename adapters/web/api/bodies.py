@@ -15,6 +15,7 @@ from pydantic import (
     WrapValidator,
     create_model,
 )
+from typing_extensions import override
 
 from bot.contracts.arguments import join_list
 from bot.dates.series_phrase import join_series_phrase
@@ -98,6 +99,7 @@ def make_body_model(
 class _GeneratedBody(RequestBody):
     clearable_names: ClassVar[Collection[str]]
 
+    @override
     def to_arguments(self, current: Schema | None) -> dict[str, str]:
         arguments = {}
         for name, value in self.model_dump(by_alias=True).items():

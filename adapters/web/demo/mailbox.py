@@ -10,6 +10,7 @@ from email.utils import parseaddr
 from typing import Final
 
 from pydantic import BaseModel
+from typing_extensions import override
 
 from adapters.common.links.signing import LinkSigner
 from adapters.email.gateway import EmailGateway
@@ -40,10 +41,12 @@ class DemoMailbox(EmailGateway[T]):
         super().__init__(settings, links, clock)
         self.emails = deque(history, MAX_EMAILS)
 
+    @override
     async def can_send_to(self, address: str) -> bool:
         """Accept every address."""
         return True
 
+    @override
     async def _submit(self, to: str, message: EmailMessage, sender: str | None = None) -> None:
         body = message.get_body(("html",))
         if isinstance(body, EmailMessage):  # Posts to mailing lists have no HTML part.

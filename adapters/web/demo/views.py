@@ -9,6 +9,8 @@ from datetime import date
 from enum import StrEnum
 from typing import Any, Final
 
+from typing_extensions import override
+
 from adapters.common.html.markup import PageMarkup
 from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inputs, strip_links
 from adapters.common.templating import use_locale
@@ -74,6 +76,7 @@ class _ChatMarkup(PageMarkup):
         card = self.messages.get(target)
         return f"{GROUP_PATH}/{card.short_id}" if card and card.short_id else None
 
+    @override
     def render_link(self, rendered: str, target: MessageRef | str) -> str:
         if isinstance(target, MessageRef) and (url := self.find_page_url(target)):
             return PageMarkup.render_link(self, strip_links(rendered), url)

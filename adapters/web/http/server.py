@@ -12,6 +12,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from ipaddress import IPv4Network, IPv6Network
 from typing import TYPE_CHECKING, Final, Self
 
+from typing_extensions import override
 from uvicorn.config import Config
 from uvicorn.server import Server
 
@@ -47,6 +48,7 @@ OPEN_FILE_LIMIT: Final = 16 * 1024
 
 class _EmbeddedServer(Server):
     @contextmanager
+    @override
     def capture_signals(self) -> Generator[None, None, None]:
         """Leave signals to the application, which has more to stop than this server."""
         yield

@@ -19,6 +19,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from typing_extensions import override
+
 from bot.domain.polls.methods import VotingMethod
 from bot.frozen import frozen
 
@@ -63,6 +65,7 @@ class FixedChoice:
 
     key: str
 
+    @override
     def __str__(self) -> str:
         return self.key
 
@@ -73,6 +76,7 @@ class Selection:
 
     indexes: tuple[int, ...]
 
+    @override
     def __str__(self) -> str:
         return "|".join(map(format_option_key, sorted(self.indexes)))
 
@@ -96,6 +100,7 @@ class Ranking:
         """Whether any options share a rank."""
         return any(len(tier) > 1 for tier in self.tiers)
 
+    @override
     def __str__(self) -> str:
         return ">".join("=".join(map(format_option_key, sorted(tier))) for tier in self.tiers)
 
@@ -120,6 +125,7 @@ class Ratings:
             return {index: int(rating) for index, rating in self.by_index.items()}
         return {index: RATING_SCALES[method].index(rating) for index, rating in self.by_index.items()}
 
+    @override
     def __str__(self) -> str:
         parts = (format_rated_option(index, self.by_index[index]) for index in sorted(self.by_index))
         return "|".join(parts) or ALL_LOWEST_RATINGS_CHOICE

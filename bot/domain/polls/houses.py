@@ -12,6 +12,8 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Final, Protocol, TypeVar
 
+from typing_extensions import override
+
 from bot.domain.polls.methods import ABSTAIN, NO, YES
 from bot.domain.polls.thresholds import FractionErrorCode, InvalidFractionError, Threshold, ThresholdBase
 from bot.frozen import frozen
@@ -53,6 +55,7 @@ class HouseThreshold:
                 for house in range(house_count)
             )
 
+    @override
     def __str__(self) -> str:
         """Return the canonical form, which `parse_house_thresholds` accepts."""
         if self.is_same_for_all_houses:

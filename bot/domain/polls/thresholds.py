@@ -12,6 +12,8 @@ from enum import StrEnum
 from fractions import Fraction
 from typing import Final
 
+from typing_extensions import override
+
 from bot.frozen import frozen
 from bot.i18n.input_words import compile_localized_pattern, make_keyword_set, to_english_keywords
 
@@ -80,6 +82,7 @@ class Threshold:
         is_as_high = (self.fraction, self.must_exceed) >= (other.fraction, other.must_exceed)
         return is_as_high and _BASE_WIDTH[self.base] >= _BASE_WIDTH[other.base]
 
+    @override
     def __str__(self) -> str:
         """Return the canonical form, such as `>=2/3 of roll`, which `parse` accepts."""
         return f"{'>' if self.must_exceed else '>='}{self.fraction} of {self.base}"

@@ -6,6 +6,7 @@ from datetime import UTC
 from enum import StrEnum
 
 from pydantic import AwareDatetime
+from typing_extensions import override
 
 from bot.domain.members import Role
 from bot.domain.notifications import MemberState
@@ -80,6 +81,7 @@ class Member(PersonRef, Exportable):
         "away_until",
     )
 
+    @override
     def to_csv_row(self) -> tuple[CsvCell, ...]:
         """Return a value for each of `csv_columns`."""
         return (

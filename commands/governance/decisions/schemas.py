@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pydantic import AwareDatetime
+from typing_extensions import override
 
 from bot.domain.schemas import (
     Action,
@@ -31,6 +32,7 @@ class DecisionListItem(Listable):
     outcome: Outcome
     decided_at: AwareDatetime
 
+    @override
     def to_feed_entry(self) -> FeedEntry:
         """Summarise it for feeds."""
         status = f"{self.outcome.label}. {self.outcome.full_explanation}"
@@ -47,6 +49,7 @@ class DecisionListItem(Listable):
         "summary",
     )
 
+    @override
     def to_csv_row(self) -> tuple[CsvCell, ...]:
         """Return a value for each of `csv_columns`."""
         return (

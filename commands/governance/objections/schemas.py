@@ -6,6 +6,7 @@ from datetime import UTC
 from typing import Literal
 
 from pydantic import AwareDatetime, Field
+from typing_extensions import override
 
 from bot.domain.schemas import Action, CursorPage, Schema, StakeholderGroupRef, Tabular
 from commands.polls.schemas import TextSegment, Vote
@@ -78,6 +79,7 @@ class ObjectionTable(CursorPage[Objection], Tabular):
 
     hidden: list[HiddenComments]
 
+    @override
     def to_rows(self) -> list[list[str]]:
         """List each one with its response, followed by its replies."""
         header = "id kind question author author_status organisation opinion date text state response changes_text"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pydantic import AwareDatetime
+from typing_extensions import override
 
 from bot.domain.schemas import Action, CsvCell, CursorPage, FeedEntry, Filters, Listable, Schema
 from storage.optional.liaisons import LiaisonEventKind, LiaisonStatus
@@ -28,12 +29,14 @@ class LiaisonRequestListItem(Listable):
     created_at: AwareDatetime
     ended_at: AwareDatetime | None
 
+    @override
     def to_feed_entry(self) -> FeedEntry:
         """Summarise it for feeds."""
         return FeedEntry(self.id, self.text, self.summary, self.created_at, self.ended_at)
 
     csv_columns = ("id", "title", "state", "sender", "recipient", "due_at", "summary", "created_at", "ended_at")
 
+    @override
     def to_csv_row(self) -> tuple[CsvCell, ...]:
         """Return a value for each of `csv_columns`."""
         return (

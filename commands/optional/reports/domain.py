@@ -10,6 +10,8 @@ from contextlib import suppress
 from datetime import date, datetime, time
 from typing import Final
 
+from typing_extensions import override
+
 from bot.dates.days import MONTHS_PER_PERIOD, from_month_index, to_month_index
 from bot.dates.recurrence_text import MONTH_NAMES
 from bot.dates.timezones import local_to_utc
@@ -68,6 +70,7 @@ class ReportingPeriod:
         """Return the first instant after the period in a time zone, as UTC."""
         return local_to_utc(datetime.combine(self.last_day + DAY, time()), timezone)
 
+    @override
     def __str__(self) -> str:
         """Return the form used in payloads and URLs, such as 2027-q3 or 2027-07-01..2027-08-15."""
         first = self.first_day

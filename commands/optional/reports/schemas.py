@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import date
 
 from pydantic import AwareDatetime
+from typing_extensions import override
 
 from bot.domain.schemas import FilterText, Schema, StakeholderGroupRef, Tabular
 
@@ -147,6 +148,7 @@ class Report(Tabular):
     """Null for viewers outside the group."""
     notes: list[str]
 
+    @override
     def to_rows(self) -> list[list[str]]:
         """List the turnout by month and stakeholder group."""
         rows = [

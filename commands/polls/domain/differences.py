@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from difflib import Match, SequenceMatcher
 from typing import Final
 
+from typing_extensions import override
+
 MAX_COMPARISONS: Final = 500_000
 """Enough for dozens of changes to the longest proposal in ordinary prose."""
 
@@ -23,6 +25,7 @@ class BoundedMatcher(SequenceMatcher[str]):
         self._costs = [1 + len(self.b2j.get(element, ())) for element in old]
         self._remaining = MAX_COMPARISONS
 
+    @override
     def find_longest_match(self, alo: int = 0, ahi: int | None = None, blo: int = 0, bhi: int | None = None) -> Match:
         """Return the longest run that two ranges share, or an empty one if the search would exceed the limit."""
         cost = sum(self._costs[alo:ahi])

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from typing import Annotated, ClassVar, assert_never
 
 from pydantic import Field
+from typing_extensions import override
 
 from bot.blocks import Button
 from bot.domain.polls.choices import format_option_key
@@ -118,6 +119,7 @@ class VoteRequest(RequestBody):
     voter: RequestPersonId | None = None
     """For a facilitator, the id of the member who voted by phone or email."""
 
+    @override
     def to_arguments(self, current: Schema | None) -> dict[str, str]:
         """Return the arguments of `poll vote`, or raise `CommandError` if the ballot does not suit the poll."""
         assert isinstance(current, schemas.Poll)

@@ -4,6 +4,8 @@ from collections.abc import Callable
 from functools import lru_cache
 from typing import TypeVar, TypeVarTuple
 
+from typing_extensions import override
+
 from storage.polls.polls import Poll
 
 Args = TypeVarTuple("Args")
@@ -20,9 +22,11 @@ class _PollKey:
         self.values = [loaded[name] if name in loaded else getattr(poll, name) for name in _COLUMN_NAMES]
         self._hash = hash(poll.key)
 
+    @override
     def __hash__(self) -> int:
         return self._hash
 
+    @override
     def __eq__(self, other: object) -> bool:
         return isinstance(other, _PollKey) and self.values == other.values
 

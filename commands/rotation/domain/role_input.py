@@ -7,6 +7,8 @@ from dataclasses import replace
 from datetime import datetime, time
 from typing import Final
 
+from typing_extensions import override
+
 from bot.dates.predicates import split_series_phrase
 from bot.dates.recurrence import Recurrence, parse_recurrence
 from bot.dates.rrule import Frequency
@@ -33,6 +35,7 @@ _EVERY_MEETING_PATTERN: Final = r"(?:(?:at|with|{for}) )?(?:(?:{every}|{each}|pe
 class MeetingPhrase(SeriesPhrase):
     """The schedule "every meeting". Its rule is daily, because a meeting may be on any day."""
 
+    @override
     def __str__(self) -> str:
         """Return a phrase that `parse_turn_schedule` reads back as this one."""
         return join_series_phrase(EVERY_MEETING, self.starts, self.until)

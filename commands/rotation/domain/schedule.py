@@ -6,6 +6,8 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from datetime import date, datetime, time, timedelta
 from typing import NamedTuple
 
+from typing_extensions import override
+
 from bot.dates.series import Breaks, DayRange, Series, merge_breaks
 from bot.dates.timezones import get_timezone, local_to_utc
 from bot.dates.units import DAY
@@ -126,18 +128,22 @@ class MeetingSchedule(TurnSchedule):
     meeting_numbers: Mapping[datetime, int | None]
     """The next meetings by their start, earliest first."""
 
+    @override
     def find_meeting_number(self, period: TurnPeriod) -> int | None:
         """Return the number of the meeting with which a period starts, if it has one yet."""
         return self.meeting_numbers.get(period.starts_at)
 
+    @override
     def make_period(self, starts_at: datetime) -> TurnPeriod:
         """Build the period from an instant to the next meeting."""
         return TurnPeriod(starts_at, self.get_nearest_handover(starts_at + DAY, starts_at))
 
+    @override
     def iterate_periods(self, earliest: datetime, offered_starts: Collection[datetime] = ()) -> Iterator[TurnPeriod]:
         """Yield a period for each meeting from an instant on, unless the rotation omits its day."""
         return (self.make_period(start) for start in self.meeting_numbers if start >= earliest and self.includes(start))
 
+    @override
     def get_nearest_handover(self, target: datetime, now: datetime) -> datetime:
         """Return the start of the next meeting, or `target` if there is none."""
         return next((start for start in self.meeting_numbers if start > now), target)

@@ -11,6 +11,7 @@ from email.message import EmailMessage
 from itertools import groupby
 
 import discord
+from typing_extensions import override
 
 from adapters.common.links.claims import PageClaims
 from bot.addresses import AccountRef, ChannelRef
@@ -57,6 +58,7 @@ class Message:
     """Its recipient, or whom it mentions. A silent message alerts nobody."""
     is_in_channel: bool = False
 
+    @override
     def __str__(self) -> str:
         place = "channel" if self.is_in_channel else "private"
         return (
@@ -124,12 +126,15 @@ class SlackPlatform(Platform):
         self._users = {name: add_slack_user(rig.slack, rig.deliver, name.lower()) for name in roster.names}
         self._seen: set[str] = set()
 
+    @override
     async def run(self, name: str, path: str, /, **arguments: str) -> str:
         return (await self._users[name].run_command(_format_line(path, arguments))).block_text
 
+    @override
     def mention(self, *names: str) -> str:
         return ", ".join(f"<@{self._users[name].id}>" for name in names)
 
+    @override
     def take_new_messages(self) -> Iterator[Message]:
         for message in self._slack.messages:
             if message.visible_to or message.request_id or message.ts in self._seen:
@@ -156,16 +161,20 @@ class DiscordPlatform(Platform):
         self._seen_count = 0
         self._seen_ids: set[int] = set()
 
+    @override
     async def create_group(self) -> None:
         await super().create_group()
         await self.run("Ben", "settings", messages="daily")
 
+    @override
     async def run(self, name: str, path: str, /, **arguments: str) -> str:
         return (await self._users[name].run_line(_format_line(path, arguments))).text
 
+    @override
     def mention(self, *names: str) -> str:
         return ", ".join(f"<@{self._users[name].actor.id}>" for name in names)
 
+    @override
     def take_new_messages(self) -> Iterator[Message]:
         backend = self._simulation.env.backend
         requests = backend.http_requests[self._seen_count :]
@@ -204,6 +213,7 @@ class EmailPlatform(Platform):
         self._accounts = {"Ana": AccountRef("web", "", "ana")}
         self.emails: list[EmailMessage] = []
 
+    @override
     async def create_group(self) -> None:
         invitees = list(self.roster.stakeholders.items())[1:]
         people = "\n".join(f"{name}, {name.lower()}@example.org, {group}".rstrip(", ") for name, group in invitees)
@@ -218,6 +228,7 @@ class EmailPlatform(Platform):
             self._accounts[name] = claims.account
             await client.click("Accept invitation", page)
 
+    @override
     async def run(self, name: str, path: str, /, **arguments: str) -> str:
         account = self._accounts[name]
         channel = ChannelRef("web", "", "rural-access")
@@ -231,9 +242,11 @@ class EmailPlatform(Platform):
         )
         return format_response(await self._site.world.dispatch(request, expect="success"))
 
+    @override
     def mention(self, *names: str) -> str:
         return ", ".join(names)
 
+    @override
     def take_new_messages(self) -> Iterator[Message]:
         for email in self._site.mail_server.take_emails():
             self.emails.append(email)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from aiohttp import ClientSession, CookieJar
+from typing_extensions import override
 
 from tests.adapters.slack import contract, fake_server
 from tests.adapters.slack.conftest import BotProcess
@@ -29,9 +30,11 @@ class GridUser(SlackUser):
         return {"is_enterprise_install": self.is_org_wide, "enterprise": {"id": ENTERPRISE, "name": "All"}}
 
     @property
+    @override
     def _user_object(self) -> Json:
         return super()._user_object | {"team_id": self.workspace}
 
+    @override
     def _make_base_payload(self, channel: str = "") -> Json:
         return (
             super()._make_base_payload(channel)
@@ -39,6 +42,7 @@ class GridUser(SlackUser):
             | {"team": {"id": self.workspace, "domain": "all"}}
         )
 
+    @override
     def make_command_payload(self, text: str, channel: str = "C0TEA", command: str = "/wg") -> Json:
         enterprise = {
             "team_id": self.workspace,
@@ -47,10 +51,12 @@ class GridUser(SlackUser):
         }
         return super().make_command_payload(text, channel, command) | enterprise
 
+    @override
     def _make_action_payload(self, message: FakeMessage, action: Json) -> Json:
         payload = super()._make_action_payload(message, action)
         return payload | {"message": payload["message"] | {"team": NORTH}}
 
+    @override
     def make_event_payload(self, **event: object) -> Json:
         """Omit the team id from the authorisation, as Slack's sample payloads do."""
         authorization = {"enterprise_id": ENTERPRISE, "team_id": None, "user_id": BOT_USER, "is_bot": True}
@@ -66,12 +72,15 @@ class ExternalUser(SlackUser):
     """A user from another company, in a shared channel."""
 
     @property
+    @override
     def _user_object(self) -> Json:
         return super()._user_object | {"team_id": PARTNER}
 
+    @override
     def _make_base_payload(self, channel: str = "") -> Json:
         return super()._make_base_payload(channel) | {"team": {"id": PARTNER, "domain": "partner"}}
 
+    @override
     def _make_action_payload(self, message: FakeMessage, action: Json) -> Json:
         payload = super()._make_action_payload(message, action)
         return payload | {"message": payload["message"] | {"team": NORTH}}

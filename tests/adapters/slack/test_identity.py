@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from typing_extensions import override
 
 from adapters.slack.directory import UserDirectory
 from adapters.slack.member_sync import SlackMemberSource
@@ -21,6 +22,7 @@ class GridUser(SlackUser):
     """A user whose commands name the present workspace, and whose clicks name another (bolt-js issue 1875)."""
 
     @property
+    @override
     def _user_object(self) -> Json:
         return super()._user_object | {"team_id": SIBLING}
 

@@ -10,6 +10,7 @@ import pytest
 from slack_bolt.async_app import AsyncBoltRequest
 from slack_bolt.authorization.async_authorize import AsyncInstallationStoreAuthorize
 from slack_sdk.oauth.installation_store import Bot, FileInstallationStore
+from typing_extensions import override
 
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.rate_limit import RateLimiter
@@ -26,18 +27,22 @@ class ExternalUser(SlackUser):
     """A user from the other workspace, whose payloads carry that workspace's id."""
 
     @property
+    @override
     def _user_object(self) -> Json:
         return super()._user_object | {"team_id": PARTNER}
 
+    @override
     def _make_base_payload(self, channel: str = "") -> Json:
         return super()._make_base_payload(channel) | {
             "team": {"id": PARTNER, "domain": "partner"},
             "user": self._user_object,
         }
 
+    @override
     def make_command_payload(self, text: str, channel: str = "C0TEA", command: str = "/wg") -> Json:
         return super().make_command_payload(text, channel, command) | {"team_id": PARTNER}
 
+    @override
     def _make_action_payload(self, message: FakeMessage, action: Json) -> Json:
         payload = super()._make_action_payload(message, action)
         return payload | {"message": payload["message"] | {"team": TEAM}} if "message" in payload else payload

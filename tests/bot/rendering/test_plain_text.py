@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from typing_extensions import override
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Table
 from bot.contracts.interactions import FieldType, Form, FormField, Reply, Suggestion, UserLocale
@@ -228,6 +229,7 @@ def test_form_command_line_round_trips() -> None:
 
 def test_form_escapes_the_values_in_its_command_line() -> None:
     class HtmlMarkup(PlainMarkup):
+        @override
         def render_user_text(self, text: str) -> str:
             return html.escape(text)
 

@@ -8,6 +8,8 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from typing_extensions import override
+
 from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef
 from bot.contracts.interactions import MessageContent
@@ -60,11 +62,13 @@ class FlakyGateway(RecordingGateway):
         """Queue failures for the next attempts in a channel. A `TimeoutError` makes the attempt hang."""
         self.failures.setdefault(channel, deque()).extend(failures)
 
+    @override
     async def probe(self, address_prefix: str) -> None:
         """Count the connectivity check, and fail during an outage."""
         if self.outage is not None:
             raise self.outage
 
+    @override
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Post a message, subject to the next queued failure."""
         failure = await self._attempt(channel)
@@ -76,6 +80,7 @@ class FlakyGateway(RecordingGateway):
             raise GatewayError("connection lost", outcome=DeliveryOutcome.UNKNOWN)
         return message
 
+    @override
     async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Edit a message, subject to the next queued failure."""
         failure = await self._attempt(message.channel)
@@ -84,6 +89,7 @@ class FlakyGateway(RecordingGateway):
         self.edits.append(render_plain_text(content.blocks, content.locale))
         return await RecordingGateway.edit(self, message, content)
 
+    @override
     async def find(self, channel: ChannelRef, nonce: str, attempted_at: datetime) -> MessageRef | None:
         """Search for a delivered message, as configured by `searchable` and `incomplete`."""
         self.search_times.append(attempted_at)

@@ -23,6 +23,8 @@ from collections.abc import Callable, Iterator, Sequence
 from datetime import datetime
 from typing import assert_never
 
+from typing_extensions import override
+
 from adapters.common.text_charts import render_chart_lines
 from adapters.discord.modals import render_modal
 from adapters.discord.rendering import render_card
@@ -73,21 +75,27 @@ def mask_audit_hash(text: str) -> str:
 class _NotationMarkup(PlainMarkup):
     """Markup with bold text between asterisks and code between backticks."""
 
+    @override
     def render_bold(self, rendered: str) -> str:
         return f"**{rendered}**"
 
+    @override
     def render_code(self, text: str, locale: UserLocale) -> str:
         return f"`{text}`"
 
+    @override
     def render_mention(self, account: AccountRef) -> str:
         return f"@{account.user.capitalize()}"
 
+    @override
     def render_channel(self, channel: ChannelRef, locale: UserLocale) -> str:
         return f"#{channel.channel}"
 
+    @override
     def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         return format_full_datetime(instant, locale)
 
+    @override
     def render_short_date(self, date: ShortDateArg, locale: UserLocale) -> str:
         return format_short_date(date, locale)
 

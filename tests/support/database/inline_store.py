@@ -14,6 +14,8 @@ from concurrent.futures import Executor
 from functools import partial
 from typing import Any
 
+from typing_extensions import override
+
 from storage.services.store import Store
 
 
@@ -21,11 +23,13 @@ class _LoopExecutor(Executor):
     def __init__(self) -> None:
         self._calls: deque[Callable[[], object]] = deque()
 
+    @override
     def submit(self, function: Callable[..., object], /, *args: Any, **kwargs: Any) -> Any:
         asyncio.get_running_loop().call_soon(self.shutdown)
         self._calls.append(partial(function, *args, **kwargs))
 
-    def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:  # noqa: FBT002 - as in Executor
+    @override
+    def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         while self._calls:
             self._calls.popleft()()
 
@@ -33,9 +37,11 @@ class _LoopExecutor(Executor):
 class SameThreadStore(Store):
     """A store that runs transactions in the event loop, after the callbacks that are already ready."""
 
+    @override
     def _make_executor(self, thread_count: int) -> Executor:
         return _LoopExecutor()
 
+    @override
     def close(self) -> None:
         """Run the remaining transactions and close the connections."""
         self._writers.shutdown()

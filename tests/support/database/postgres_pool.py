@@ -15,6 +15,7 @@ from typing import Any
 import psycopg
 import pytest
 from psycopg.pq import TransactionStatus
+from typing_extensions import override
 
 from storage.db.database import Database, get_latest_schema_version
 
@@ -33,19 +34,23 @@ class _PooledConnection(psycopg.Connection[Any]):
     is_listening = False
 
     @property
+    @override
     def closed(self) -> bool:
         return not self.is_checked_out or super().closed
 
+    @override
     def execute(self, query: Any, *arguments: Any, **options: Any) -> psycopg.Cursor[Any]:
         self.is_listening = self.is_listening or query == "LISTEN convenor"
         return super().execute(query, *arguments, **options)
 
+    @override
     def rollback(self) -> None:
         """Roll back without discarding prepared statements, which is safe because tests create no tables."""
         if self.pgconn.transaction_status in (TransactionStatus.INTRANS, TransactionStatus.INERROR):
             self.pgconn.exec_(b"ROLLBACK")
         super().rollback()
 
+    @override
     def close(self) -> None:
         """Return to the pool, unless the connection is broken or is a listener."""
         if not self.is_checked_out:

@@ -6,6 +6,7 @@ import logging
 from collections.abc import Iterator
 
 import pytest
+from typing_extensions import override
 
 
 class _ErrorCollector(logging.Handler):
@@ -13,6 +14,7 @@ class _ErrorCollector(logging.Handler):
         super().__init__(logging.ERROR)
         self.records: list[logging.LogRecord] = []
 
+    @override
     def emit(self, record: logging.LogRecord) -> None:
         self.records.append(record)
 

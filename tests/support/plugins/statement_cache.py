@@ -13,6 +13,7 @@ from sqlalchemy import Engine, Index, Table
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.schema import CreateIndex, CreateTable
 from sqlalchemy.sql.compiler import DDLCompiler
+from typing_extensions import override
 
 from storage.db.database import Database
 
@@ -20,9 +21,11 @@ from storage.db.database import Database
 class _QueryCache(dict[tuple[Any, ...], Any]):
     """A `compiled_cache` for any number of engines. Its keys begin with a dialect's name instead of the dialect."""
 
+    @override
     def get(self, key: tuple[Any, ...], default: Any = None, /) -> Any:
         return super().get((key[0].name, *key[1:]), default)
 
+    @override
     def __setitem__(self, key: tuple[Any, ...], compiled: Any) -> None:
         super().__setitem__((key[0].name, *key[1:]), compiled)
 

@@ -12,6 +12,7 @@ from typing import Any
 import discord
 import pytest
 import simcord
+from typing_extensions import override
 
 from adapters.discord.dispatch import DEFER_RESPONSE_AFTER_SECONDS, InteractionDispatcher, RequestHandler
 from bot.contracts.interactions import Request, Response
@@ -32,6 +33,7 @@ class WaitAwareDispatcher(InteractionDispatcher[Any]):
         super().__init__(*args)
         self.done = asyncio.Event()
 
+    @override
     async def _execute(
         self, interaction: discord.Interaction | None, request: Request, handler: RequestHandler
     ) -> tuple[Response, discord.ui.LayoutView]:

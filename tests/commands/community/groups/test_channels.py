@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from typing_extensions import override
 
 from adapters.console.gateway import RecordingGateway
 from adapters.console.simulation import make_console_account
@@ -25,11 +26,13 @@ class FailingGateway(RecordingGateway):
     is_repaired = False
     can_edit = True
 
+    @override
     async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         if channel.channel == "annex" and not self.is_repaired:
             raise GatewayError("not in the channel", permanent=True, failure=self.failure)
         return await super().post(channel, content)
 
+    @override
     async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         if not self.can_edit:
             raise GatewayError("the time for edits is over", permanent=True)
