@@ -34,6 +34,10 @@ class InboxItem(Schema):
 class Inbox(SinglePage[InboxItem]):
     """The items that need the caller's attention, most urgent first."""
 
+    def find_next_item(self, current_id: str) -> InboxItem | None:
+        """Return the most urgent item that asks for something, apart from those about the subject `current_id`."""
+        return next((item for item in self.items if not item.is_informational and item.subject_id != current_id), None)
+
 
 class JoinedGroup(Schema):
     """An open group that the caller belongs to, or has asked to join."""
