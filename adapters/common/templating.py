@@ -21,6 +21,7 @@ from jinja2.bccache import Bucket
 from markupsafe import Markup
 from typing_extensions import override
 
+from adapters.common.html.block_layout import group_blocks, make_key_bar, make_row_bars
 from adapters.common.html.markdown import render_markdown
 from adapters.common.html.markup import HtmlMarkup, render_inline
 from bot import i18n
@@ -150,6 +151,9 @@ def create_environment(*packages: str) -> Environment:
         "round_percent": round_percent,
         "text_direction": get_text_direction,
         "payload": _encode_payload,
+        "group_blocks": group_blocks,
+        "make_row_bars": make_row_bars,
+        "make_key_bar": make_key_bar,
     }
     environment.globals.update(functions)
     environment.filters.update(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from datetime import date, datetime
 from enum import StrEnum
 from typing import Protocol
@@ -69,6 +70,22 @@ class FormPreview:
     turns: tuple[PlannedTurn, ...] | None = None
     """None unless the form creates a rotation."""
     notices: tuple[PlannedNotice, ...] = ()
+
+    @property
+    def total_voter_count(self) -> int:
+        """The number of people who could vote."""
+        return sum(count for _, count in self.voter_counts)
+
+    @property
+    def largest_voter_count(self) -> int:
+        """The number of voters in the largest stakeholder group."""
+        return max((count for _, count in self.voter_counts), default=0)
+
+    @property
+    def holder_groups(self) -> list[StakeholderLabel | None]:
+        """The stakeholder groups that hold turns, in their order. None comes last, for holders who have none."""
+        groups = dict.fromkeys(group for turn in self.turns or () for _, group in turn.holders)
+        return sorted(groups, key=lambda group: group.position if group else math.inf)
 
 
 def format_notice_time(send_at: datetime, now: datetime) -> LazyText:

@@ -15,6 +15,7 @@ from bot.blocks import (
     Block,
     Button,
     Heading,
+    ListItem,
     Paragraph,
     Quote,
     Select,
@@ -118,6 +119,20 @@ class HtmlRenderer:
     def render_link_label(self, text: LazyText) -> Html:
         """Render a text without links, so that it can be nested in one."""
         return strip_links(self.render_text(text))
+
+    def get_item_url(self, item: ListItem) -> str | None:
+        """Return the URL of the page of a list's item, or None if it has no id or its group is unknown."""
+        group_path = f"/{item.group_slug}" if item.group_slug else self.group_url_path
+        return f"{group_path}/{item.short_id}" if group_path and item.short_id else None
+
+    def split_buttons(self, buttons: Iterable[Button]) -> tuple[list[Button], list[tuple[Button, str]]]:
+        """Split buttons into those that can be submitted, and those that only navigate, each with its URL.
+
+        Buttons that link to a chat message are left out.
+        """
+        with_urls = [(button, self.get_button_url(button)) for button in buttons if button.link_target is None]
+        submits = [button for button, url in with_urls if not url and self.hidden_inputs]
+        return submits, [(button, url) for button, url in with_urls if url]
 
     def is_cancel_button(self, button: Button) -> bool:
         """Return whether a button only declines a confirmation."""

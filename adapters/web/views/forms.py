@@ -88,11 +88,26 @@ class FormView:
         return (form.preview is not None or has_changing_field) and form.find_field("own_mail") is None
 
     @property
+    def fields_by_section(self) -> dict[int, list[FormField]]:
+        """The fields that are always in view, in the order of their sections."""
+        sections: dict[int, list[FormField]] = {}
+        for field in sorted(self.form.fields, key=lambda field: field.section):
+            if not field.is_advanced:
+                sections.setdefault(field.section, []).append(field)
+        return sections
+
+    @property
+    def advanced_fields(self) -> list[FormField]:
+        """The fields under "More options", in the order of their sections."""
+        return sorted((field for field in self.form.fields if field.is_advanced), key=lambda field: field.section)
+
+    @property
     def opens_more_options(self) -> bool:
         """Whether "More options" has an error, or a value that must stay in view after a page load."""
         is_reloaded = bool(self.form.field_errors) or self.inputs.get(REFRESH_INPUT) == "preview"
-        advanced = (field for field in self.form.fields if field.is_advanced)
-        return any(field.error or (is_reloaded and field.value and not field.required) for field in advanced)
+        return any(
+            field.error or (is_reloaded and field.value and not field.required) for field in self.advanced_fields
+        )
 
     def find_local_time(self, field: FormField) -> datetime | None:
         """Return a date field's value in the reader's time, without a zone, or None if it has no valid one."""
