@@ -49,7 +49,7 @@ AREAS = {
         "bot": "dates/recurrence dates/series jobs/scheduler",
         "commands/action_items": "domain jobs services/due_dates",
         "commands/digests": "domain jobs",
-        "commands/polls": "jobs domain/periods selectors/forecasts",
+        "commands/polls": "jobs domain/periods selectors/delivery",
         "commands/reminders": "domain jobs",
     },
     "rotation": {

@@ -48,7 +48,7 @@ def replan_turns_for_changed_members(ctx: Context, event: MembersChanged | Membe
         is_needed = turn.is_unfinished and not is_meeting_over(turn, ctx.now)
         if is_needed and all(holder.state == AssigneeStatus.AWAY for holder in holders):
             takeover = notices.format_turn_takeover(turn, ctx.now, is_own=is_own)
-            warnings = notifications.make_cover_forecast(ctx, turn).format_warnings()
+            warnings = notifications.estimate_cover_delivery(ctx, turn).format_warnings()
             return join_sentences(takeover, *map(mark_warning, warnings))
     return None
 

@@ -69,7 +69,7 @@ from commands.action_items.commands import (
     TakeActionItem,
 )
 from commands.action_items.domain import Access, ItemSnapshot, PastedItem
-from commands.common.delivery.forecast import Forecast
+from commands.common.delivery.estimates import DeliveryEstimate
 from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 
 _MAX_PASTED_ITEMS_IN_CHAT = 20
@@ -372,7 +372,7 @@ def render_confirmation(label: LazyText, item: ActionItem, buttons: Sequence[But
     return Reply.from_parts(StatusLine(label, format_quoted_text(item)), warnings, ButtonRow(buttons))
 
 
-def render_added(item: ActionItem, planned: Forecast, now: datetime) -> Reply:
+def render_added(item: ActionItem, estimate: DeliveryEstimate, now: datetime) -> Reply:
     """Render the confirmation of a new action item, with Undo and the likeliest next step."""
     title = Bold(shorten_item_text(item))
     sentence = Text("{title} was added, with no due date.", title=title)
@@ -380,12 +380,12 @@ def render_added(item: ActionItem, planned: Forecast, now: datetime) -> Reply:
     if item.due_at is not None:
         sentence = Text("{title} is due {due}.", title=title, due=item.due)
         next_step = button_for(Text("Edit"), partial(EditActionItem, action=item), item.group_id)
-    if planned.misses_anybody:
+    if estimate.misses_anybody:
         next_step = make_reassign_button(item)
     sharing = _format_sharing(item) if item.assignees else Text("It is unassigned.")
     line = join_sentences(sentence, sharing, format_recurrence(item, now))
     undo = undo_buttons_for(partial(CancelActionItem, action=item), item.group_id)
-    return Reply(planned.confirm(line, (*undo, next_step)), list_item=make_web_list_item(item))
+    return Reply(estimate.confirm(line, (*undo, next_step)), list_item=make_web_list_item(item))
 
 
 def format_assignment(item: ActionItem) -> LazyText:

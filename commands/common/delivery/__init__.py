@@ -1,1 +1,1 @@
-"""When private notifications are sent: the planner, and its forecast for whoever sends something."""
+"""When private notifications are sent: the planner, and its delivery estimate for whoever sends something."""

@@ -15,7 +15,7 @@ from storage.account.delivery_log import NotificationPlanningBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
 from storage.groups import groups
 from storage.members import memberships, people
-from storage.services import prospects
+from storage.services import projections
 
 
 def run_notification_planning(ctx: Context, settings: NotificationSettings, *, after_refusal: bool = False) -> None:
@@ -59,7 +59,7 @@ def record_refused_message(ctx: Context, address: str) -> None:
         return
     notifications.record_refusal(tx, account, ctx.now)
     notifications.save_settings(tx, replace(settings, notified_at=None))
-    prospects.apply_reach_change(tx, person_id, ctx.now)
+    projections.apply_reach_change(tx, person_id, ctx.now)
     for group in groups.list_joined_groups(tx, person_id):
         delivery_log.schedule_coordinator_notification_planning(tx, group.group_id, ctx.now)
     settings = notifications.find_settings(tx, person_id)

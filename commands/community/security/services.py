@@ -17,7 +17,7 @@ from storage.account import delivery_log, email_changes, linking, notifications,
 from storage.engine import outbox
 from storage.integrations import tokens
 from storage.members import people
-from storage.services import merging, prospects
+from storage.services import merging, projections
 from storage.session import UnitOfWork
 
 
@@ -123,5 +123,5 @@ def _resume_emails(tx: UnitOfWork, person_id: PersonId, now: datetime) -> None:
             schedule = replace(schedule, frequency=NotificationFrequency.DAILY)
         notifications.save_settings(tx, replace(settings, schedule=schedule))
         notifications.clear_refusals(tx, person_id)
-        prospects.apply_reach_change(tx, person_id, now)
+        projections.apply_reach_change(tx, person_id, now)
         delivery_log.schedule_notification_planning(tx, person_id, now)

@@ -33,7 +33,7 @@ class ResponseRequest:
 
     proposer_name: str | None
     """None if the facilitators have been asked instead."""
-    forecast_lines: Sequence[LazyText] = ()
+    delivery_lines: Sequence[LazyText] = ()
 
 
 @frozen

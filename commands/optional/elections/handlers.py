@@ -15,7 +15,7 @@ from bot.framework.undo import make_undo_buttons
 from bot.i18n import ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
-from commands.common.delivery import forecast, policies
+from commands.common.delivery import estimates, policies
 from commands.optional.elections import forms, permissions, views
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
 from commands.optional.elections.services import candidacy, new_election
@@ -32,13 +32,13 @@ router = CommandRouter(Poll)
 def open_election(ctx: Context, command: OpenElection) -> Reply:
     """Call for nominations, and name those whom the call will miss."""
     poll, outgoing, invited = new_election.open_election(ctx, command)
-    if len(invited) > forecast.MAX_RECIPIENTS:  # Looking for those who are not reached would hold up other commands.
-        planned = forecast.Forecast(ctx.now, len(invited))
+    if len(invited) > estimates.MAX_RECIPIENTS:  # Looking for those who are not reached would hold up other commands.
+        estimate = estimates.DeliveryEstimate(ctx.now, len(invited))
     else:
-        planned = forecast.make_forecast(ctx, invited, policies.CALL_TO_STAND, deadline=poll.closes_at)
+        estimate = estimates.estimate_delivery(ctx, invited, policies.CALL_TO_STAND, deadline=poll.closes_at)
     posted = Text("Nominations close {closes}.", closes=ShortDateTime(poll.closes_at))
     undo = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
-    line, *rest = forecast.address_to_group(ctx, planned).confirm(
+    line, *rest = estimates.address_to_group(ctx, estimate).confirm(
         join_sentences(Text("Election opened."), None if can_see_cards(ctx) else posted), undo
     )
     warning = StatusLine(None, views.format_ending_terms(outgoing), Tone.WARNING) if outgoing else None
@@ -66,7 +66,7 @@ def nominate_candidate(ctx: Context, command: NominateCandidate) -> Reply:
     if command.who is not None and command.who.membership_id != ctx.membership.id:
         member = candidacy.nominate_member(ctx, poll, command.who, get_edited_value(command.statement, None) or "")
         confirmation = Text("{name} has been nominated, and must accept.", name=member.name)
-        notified = forecast.make_participant_forecast(
+        notified = estimates.estimate_delivery_to_participants(
             ctx, [member.participant_number], policies.CANDIDACY, deadline=poll.closes_at
         )
         return Reply(notified.confirm(confirmation))
@@ -96,4 +96,4 @@ def withdraw_candidacy(ctx: Context, command: WithdrawCandidacy) -> Reply:
     person_ids = candidacy.decline_nomination(ctx, poll, candidate)
     return Reply.from_text(
         Text("You have declined the nomination. You can still nominate yourself until nominations close.")
-    ).followed_by(*forecast.render_warnings(ctx, person_ids))
+    ).followed_by(*estimates.render_warnings(ctx, person_ids))

@@ -8,7 +8,7 @@ from typing import Final
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
-from commands.common.delivery.forecast import Forecast
+from commands.common.delivery.estimates import DeliveryEstimate
 from storage.polls.polls import Poll
 from storage.polls.voters import Voter
 
@@ -81,7 +81,7 @@ class VoteEntered:
 
     member_name: str
     choice: str
-    forecast: Forecast
+    delivery: DeliveryEstimate
 
 
 VoteEffect = VoteCast | ReasonSaved | SecretVoteCast | VoteWithdrawn | VoteEntered

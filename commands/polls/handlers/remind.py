@@ -17,5 +17,5 @@ router = CommandRouter(Poll)
 @router.command(guards={"poll": require_can_remind})
 def remind_voters(ctx: Context, command: RemindVoters) -> Reply:
     """Remind those who have not voted."""
-    forecast = notices.remind_voters(ctx, command.poll)
-    return managing.render_reminder_forecast(command.poll, forecast)
+    estimate = notices.remind_voters(ctx, command.poll)
+    return managing.render_reminder_times(command.poll, estimate)

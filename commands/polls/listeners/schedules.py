@@ -14,13 +14,13 @@ from bot.i18n import LazyText, Text
 from commands.common.context import Context
 from commands.polls.domain.counting.silence import LAST_CALL_PERIOD
 from commands.polls.selectors.finding import list_open_votable_polls
-from commands.polls.selectors.prospects import find_prospect
+from commands.polls.selectors.projections import find_projection
 from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.services import series
 from commands.polls.views.consensus import format_holiday_warning
 from storage.polls import poll_series
 from storage.polls.polls import Poll
-from storage.services import prospects
+from storage.services import projections
 from storage.session import UnitOfWork
 
 
@@ -33,12 +33,12 @@ def warn_of_decisions_in_holiday(ctx: Context, event: GroupHolidayChanged) -> La
     """Name the consensus polls and records that will pass during a new holiday, which does not move their deadlines."""
     passing = []
     for poll in reversed(list_open_votable_polls(ctx.tx, ctx.group.id)):
-        prospects.refresh_cards(ctx.tx, poll)  # A holiday can put off a notice until its reader is away.
-        prospect = find_prospect(ctx.tx, poll, ctx.now) if poll.is_proposal and event.added_days else None
-        if prospect is None or prospect.is_blocked or prospect.lacks_support or prospect.needs_determination:
+        projections.refresh_cards(ctx.tx, poll)  # A holiday can put off a notice until its reader is away.
+        projection = find_projection(ctx.tx, poll, ctx.now) if poll.is_proposal and event.added_days else None
+        if projection is None or projection.is_blocked or projection.lacks_support or projection.needs_determination:
             continue
         ends_at = poll.closes_at
-        if prospect.expects_last_call:
+        if projection.expects_last_call:
             ends_at = get_poll_calendar(ctx.group, poll).add(ends_at, LAST_CALL_PERIOD)
         if find_break(event.added_days, to_local_date(ends_at, ctx.group.timezone)):
             passing.append((poll, ends_at))

@@ -17,7 +17,7 @@ from commands.polls import schemas
 from commands.polls.commands.answers import DeleteAnswer
 from commands.polls.domain.details import PollDetails
 from commands.polls.permissions import is_offered_ballot
-from commands.polls.selectors.forecasts import list_chat_channels
+from commands.polls.selectors.delivery import list_chat_channels
 from commands.polls.selectors.own_vote import find_own_voter
 from commands.polls.selectors.read_models import make_vote
 from commands.polls.selectors.voter_lists import can_see_votes

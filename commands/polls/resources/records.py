@@ -18,14 +18,14 @@ def make_attendance(ctx: Context, details: PollDetails, record: RecordDetails) -
     poll = details.poll
     numbers = [attendee.number for attendee in record.attendees if not ctx.is_outsider]
     people = get_person_refs(ctx, numbers)
-    buttons = records.make_response_buttons(poll, details.prospect) if is_offered_ballot(ctx, poll) else ()
+    buttons = records.make_response_buttons(poll, details.projection) if is_offered_ballot(ctx, poll) else ()
     if buttons and ctx.membership_or_none and ctx.membership.participant_number == poll.proposer_number:
         buttons = (*records.make_next_step_buttons(poll), *buttons)
     return schemas.RecordedAttendance(
         count=len(record.attendees),
         present=[people[number] for number in numbers],
         summary=ctx.localize(join_sentences(*records.format_attendance(poll, record, public=ctx.is_outsider))),
-        prospect=None if details.outcome else ctx.localize(records.format_prospect(details)),
+        prospect=None if details.outcome else ctx.localize(records.format_projection(details)),
         note=ctx.localize(records.format_small_print(record, public=ctx.is_outsider)),
         actions=[make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), buttons)],
     )

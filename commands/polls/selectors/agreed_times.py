@@ -11,7 +11,7 @@ from bot.domain.polls.verdict import ResultReason
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
-from commands.common.delivery.forecast import Forecast, address_to_group, make_forecast
+from commands.common.delivery.estimates import DeliveryEstimate, address_to_group, estimate_delivery
 from commands.polls.domain.time_slots import OfferedTime, is_all_day_slot, parse_offered_time, parse_time_slot_option
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.views.chosen_time import get_event_policy, make_calendar_event
@@ -77,10 +77,12 @@ def find_time_chooser(tx: UnitOfWork, poll: Poll) -> Participant | None:
     return tx.get(Participant, {"group_id": poll.group_id, "number": number}) if number else None
 
 
-def forecast_chosen_time(ctx: Context, poll: Poll) -> Forecast:
+def estimate_chosen_time_delivery(ctx: Context, poll: Poll) -> DeliveryEstimate:
     """Work out which members will miss the time that the caller has just chosen."""
     person_ids = delivery_log.list_member_person_ids(ctx.tx, poll.group_id)
-    return address_to_group(ctx, make_forecast(ctx, person_ids, get_event_policy(poll), deadline=poll.event_starts_at))
+    return address_to_group(
+        ctx, estimate_delivery(ctx, person_ids, get_event_policy(poll), deadline=poll.event_starts_at)
+    )
 
 
 def find_calendar_url(ctx: Context, poll: Poll) -> str | None:

@@ -16,7 +16,7 @@ from commands.common.context import Context
 from commands.common.delivery import timing
 from commands.polls.domain.counting.silence import LAST_CALL_PERIOD, UnnotifiedVoter, add_reach, list_silent_rows
 from commands.polls.domain.details import is_informal
-from commands.polls.selectors.forecasts import get_opening_policy
+from commands.polls.selectors.delivery import get_opening_policy
 from commands.polls.selectors.working_days import get_poll_calendar
 from commands.polls.views.charts import list_charted_groups
 from storage.account.reach import MemberReach, get_member_reach

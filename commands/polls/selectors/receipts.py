@@ -9,9 +9,9 @@ from bot.contracts.interactions import Reply
 from bot.i18n import LazyText, verbatim_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
-from commands.common.delivery import forecast
-from commands.polls.selectors.forecasts import make_opening_forecast
-from commands.polls.selectors.prospects import find_prospect_for_notice
+from commands.common.delivery import estimates
+from commands.polls.selectors.delivery import estimate_opening_delivery
+from commands.polls.selectors.projections import find_projection_for_notice
 from commands.polls.views import consensus, labels, records
 from commands.polls.views.lists import make_poll_list_item
 from storage.groups import groups
@@ -27,18 +27,20 @@ def can_see_cards(ctx: Context) -> bool:
     return has_pages or channel in groups.list_channel_addresses(ctx.tx, ctx.group.id)
 
 
-def find_outlook(ctx: Context, poll: Poll) -> LazyText | None:
+def format_receipt_deadline(ctx: Context, poll: Poll) -> LazyText | None:
     """Give an open poll's deadline and effect for a receipt, or return None if the sender can see its card or page."""
     if poll.state != PollStatus.OPEN or can_see_cards(ctx):
         return None
-    prospect = find_prospect_for_notice(ctx.tx, poll, ctx.now)
+    projection = find_projection_for_notice(ctx.tx, poll, ctx.now)
     if poll.is_record:
-        return records.format_deadline(poll, prospect)
-    return join_sentences(consensus.format_deadline(poll, prospect), labels.format_non_binding_notice(poll))
+        return records.format_deadline(poll, projection)
+    return join_sentences(consensus.format_deadline(poll, projection), labels.format_non_binding_notice(poll))
 
 
 def confirm_opening(ctx: Context, poll: Poll, sentence: LazyText, buttons: Iterable[Button] = ()) -> Reply:
     """Confirm a vote that another feature has opened, and name those whom it will miss."""
-    planned = make_opening_forecast(ctx, poll, participation.list_roll_person_ids(ctx.tx, poll.id))
-    blocks = forecast.address_to_group(ctx, planned).confirm(join_sentences(sentence, find_outlook(ctx, poll)), buttons)
+    estimate = estimate_opening_delivery(ctx, poll, participation.list_roll_person_ids(ctx.tx, poll.id))
+    blocks = estimates.address_to_group(ctx, estimate).confirm(
+        join_sentences(sentence, format_receipt_deadline(ctx, poll)), buttons
+    )
     return Reply(blocks, list_item=make_poll_list_item(poll), posted_title=verbatim_text(poll.question))

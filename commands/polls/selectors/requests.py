@@ -10,7 +10,7 @@ from bot.domain.delivery_log import NEWS_PERIOD
 from commands.common.context import Context
 from commands.polls.domain.details import CallToVote, is_in_last_call
 from commands.polls.selectors.counts import list_awaited_groups
-from commands.polls.selectors.prospects import find_prospect_for_notice
+from commands.polls.selectors.projections import find_projection_for_notice
 from commands.polls.selectors.reach import list_last_call_groups
 from commands.polls.selectors.records import list_awaited_confirmers
 from commands.polls.selectors.versions import find_change_since_vote
@@ -79,7 +79,7 @@ def get_call_to_vote(
         voter=voter,
         text_change=find_change_since_vote(tx, poll, voter),
         entered_by_name=get_participant_name(tx, poll.group_id, entered_by),
-        prospect=find_prospect_for_notice(tx, poll, now),
+        projection=find_projection_for_notice(tx, poll, now),
     )
 
 

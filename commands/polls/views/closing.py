@@ -53,7 +53,7 @@ def render_time_chosen(chosen: TimeChosen) -> Reply:
     elif chosen.meeting:
         sentence = Text("Meeting scheduled for {time}.", time=time)
     return Reply.from_parts(
-        chosen.forecast.confirm(sentence) if chosen.forecast else sentence, list_item=chosen.meeting
+        chosen.delivery.confirm(sentence) if chosen.delivery else sentence, list_item=chosen.meeting
     )
 
 
@@ -75,7 +75,7 @@ def render_voting_resumed(poll: Poll) -> Reply:
 
 def render_cancellation(cancellation: Cancellation, reason: str) -> Reply:
     """Confirm a cancellation, and warn if the proposer will not hear of it."""
-    warnings = cancellation.forecast.render_warnings()
+    warnings = cancellation.delivery.render_warnings()
     match cancellation:
         case PollCanceled():
             return _render_poll_canceled(cancellation, reason).followed_by(warnings)

@@ -8,7 +8,7 @@ from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import estimates
 from commands.rotation import permissions
 from commands.rotation.commands import EndRotation
 from commands.rotation.services import lifecycle
@@ -38,6 +38,6 @@ def end_rotation(ctx: Context, command: EndRotation) -> Reply:
     return Reply.from_parts(
         Text("This rotation has ended.") if ctx.is_undo else StatusLine(Text("Rotation ended:"), rotation.role),
         warning if ctx.person_id in ending.reminder_author_ids else None,
-        None if ctx.is_undo else forecast.render_warnings(ctx, ending.relieved_person_ids),
+        None if ctx.is_undo else estimates.render_warnings(ctx, ending.relieved_person_ids),
         ButtonRow(make_undo_buttons(ctx, EndRotation, ending.saved)),
     )

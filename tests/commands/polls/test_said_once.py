@@ -63,7 +63,7 @@ async def test_outsider_reads_a_small_groups_turnout_once(world: World) -> None:
     assert re.findall(r"\d of \d", await read(world.get_actor("zed"))) == ["1 of 6"]
 
 
-async def test_task_for_the_whole_group_gets_no_forecast(world: World) -> None:
+async def test_task_for_the_whole_group_gets_no_delivery_estimate(world: World) -> None:
     ana, *_ = await create_group(world)
     assert "notified" in await read(ana, '/action add "Read" who:"@ben, @cleo"')
     assert "notified" not in await read(ana, '/action add "Write" who:"@ana, @ben, @cleo, @dan"')

@@ -18,7 +18,7 @@ from bot.framework.events import GroupHolidayChanged
 from bot.rendering.reply_json import serialize_text
 from commands.common.audit_log import log_group_event
 from commands.common.context import Context
-from commands.common.delivery import forecast, policies
+from commands.common.delivery import estimates, policies
 from commands.community.groups import notifications, selectors
 from commands.community.groups.domain import HolidayChange, HolidayUpdate
 from commands.community.groups.views import configuration
@@ -83,7 +83,7 @@ def _announce_holiday(ctx: Context, seq: int, days: Breaks, *, is_added: bool) -
     change_notices.add_change_notice(
         ctx, seq, group.name, person_ids, headline=serialize_text(headline), speed=policy.speed
     )
-    return forecast.make_forecast(ctx, person_ids, policy).render_warnings()
+    return estimates.estimate_delivery(ctx, person_ids, policy).render_warnings()
 
 
 def schedule_reminder(ctx: Context, group: GroupProfile) -> None:

@@ -35,7 +35,7 @@ from storage.engine.outbox import JobType, format_id_subject
 from storage.groups.tables import Person
 from storage.members import invitations, memberships, people
 from storage.members.memberships import Member
-from storage.services import prospects
+from storage.services import projections
 from storage.session import UnitOfWork
 
 INVITATION_BATCH_SIZE = 50
@@ -203,7 +203,7 @@ def decline_or_unsubscribe(ctx: Context, member: Member) -> None:
     elif settings := notifications.find_settings(ctx.tx, member.person_id):
         frequency = replace(settings.schedule, frequency=NotificationFrequency.CHANNEL_ONLY)
         notifications.save_settings(ctx.tx, replace(settings, schedule=frequency, has_chosen_frequency=True))
-        prospects.apply_reach_change(ctx.tx, member.person_id, ctx.now)
+        projections.apply_reach_change(ctx.tx, member.person_id, ctx.now)
 
 
 def resend_invitation(ctx: Context, member: Member) -> datetime:

@@ -28,7 +28,7 @@ from storage.account.linking import LinkCode, LinkedAccount
 from storage.engine import outbox
 from storage.members import memberships, people
 from storage.members.memberships import Member
-from storage.services import merging, personal_data, prospects
+from storage.services import merging, personal_data, projections
 from storage.services.merging import DuplicateMembership
 
 
@@ -42,7 +42,7 @@ def link_caller(
     for duplicate in duplicates:
         memberships.end_membership(tx, duplicate.membership_id, ctx.now)
     merging.link_account(tx, link_code.person_id, link_code.account, caller_id, account, previous_name)
-    prospects.apply_reach_change(tx, link_code.person_id, ctx.now)
+    projections.apply_reach_change(tx, link_code.person_id, ctx.now)
     delivery_log.schedule_notification_planning(tx, link_code.person_id, ctx.now)
     linking.reset_failed_attempts(tx, account)
     accounts = linking.list_accounts(tx, link_code.person_id)
@@ -173,7 +173,7 @@ def separate_account(ctx: Context, linked: LinkedAccount) -> PersonId:
         raise selectors.make_unknown_account_error(ctx, format_account(account))
     new_person_id = merging.unlink_account(tx, person_id, linked, ctx.now)
     delivery_log.schedule_bulk_notification_planning(tx, (person_id, new_person_id), ctx.now)
-    prospects.apply_reach_change(tx, person_id, ctx.now)
+    projections.apply_reach_change(tx, person_id, ctx.now)
     group_ids = {part.group_id for part in personal_data.list_participations(tx, person_id)}
     latest = {group_id: memberships.find_latest_for_person(tx, group_id, person_id) for group_id in group_ids}
     removed = [group_id for group_id, member in latest.items() if member is not None and member.is_removed]

@@ -10,7 +10,7 @@ from bot.i18n import ShortDateTime, Text
 from bot.ids import PersonId
 from bot.rendering import phrases
 from commands.common.context import Context
-from commands.common.delivery import forecast, policies
+from commands.common.delivery import estimates, policies
 from commands.governance.decisions import forms, permissions
 from commands.governance.decisions.commands import (
     AcceptChallengeResponse,
@@ -36,8 +36,8 @@ def challenge_outcome(ctx: Context, command: ChallengeOutcome) -> Reply:
     """Record a challenge and notify those who must respond. The outcome remains in force meanwhile."""
     ctx = permissions.make_party_context(ctx, command.decision)
     responders, due_at = appealing.add_challenge(ctx, command.decision, command.reason)
-    planned = forecast.make_participant_forecast(ctx, responders, policies.DISPUTE, deadline=due_at)
-    return Reply(planned.confirm(Text("Challenge submitted. Response due by {due}.", due=ShortDateTime(due_at))))
+    estimate = estimates.estimate_delivery_to_participants(ctx, responders, policies.DISPUTE, deadline=due_at)
+    return Reply(estimate.confirm(Text("Challenge submitted. Response due by {due}.", due=ShortDateTime(due_at))))
 
 
 @router.command(
@@ -53,7 +53,7 @@ def respond_to_challenge(ctx: Context, command: RespondToChallenge) -> Reply:
     confirmation = Text("Outcome unchanged: {outcome}.", outcome=outcome)
     if challenges[0].state == AppealStatus.OUTCOME_CHANGED:
         confirmation = Text("Outcome changed: {outcome}.", outcome=outcome)
-    return Reply(_make_forecast(ctx, person_ids, decision.appeal_until).confirm(confirmation))
+    return Reply(_estimate_dispute_delivery(ctx, person_ids, decision.appeal_until).confirm(confirmation))
 
 
 @router.command(guards={"decision": permissions.require_can_accept_challenge_response})
@@ -74,7 +74,7 @@ def appeal_outcome(ctx: Context, command: AppealOutcome) -> Reply:
     return Reply.from_parts(
         cards.format_appeal_confirmation(stage, request.due_at),
         None if names is None else cards.render_no_neutral_warning(names),
-        _make_forecast(ctx, request.person_ids, request.due_at).render_warnings(),
+        _estimate_dispute_delivery(ctx, request.person_ids, request.due_at).render_warnings(),
     )
 
 
@@ -86,7 +86,9 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
     appeal = next(case for case in list_current_cases(ctx.tx, decision) if case.state == AppealStatus.GATHERING_SUPPORT)
     count, request = appealing.add_support(ctx, decision, appeal)
     text = phrases.format_supporter_count(count, appeal.required_supporter_count)
-    return Reply.from_parts(_make_forecast(ctx, request.person_ids, request.due_at).confirm(text) if request else text)
+    return Reply.from_parts(
+        _estimate_dispute_delivery(ctx, request.person_ids, request.due_at).confirm(text) if request else text
+    )
 
 
 @router.command(
@@ -97,9 +99,11 @@ def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
     person_ids = appealing.record_ruling(ctx, command.decision, command.disposition, command.text)
     confirmed = command.disposition is AppealRuling.CONFIRMED
     text = Text("The outcome has been confirmed.") if confirmed else Text("The outcome has been set aside.")
-    return Reply(forecast.make_forecast(ctx, person_ids, policies.URGENT_CHANGE).confirm(text))
+    return Reply(estimates.estimate_delivery(ctx, person_ids, policies.URGENT_CHANGE).confirm(text))
 
 
-def _make_forecast(ctx: Context, person_ids: list[PersonId], deadline: datetime | None) -> forecast.Forecast:
+def _estimate_dispute_delivery(
+    ctx: Context, person_ids: list[PersonId], deadline: datetime | None
+) -> estimates.DeliveryEstimate:
     """Work out when people hear that a dispute needs them."""
-    return forecast.make_forecast(ctx, person_ids, policies.DISPUTE, deadline=deadline, has_sender=False)
+    return estimates.estimate_delivery(ctx, person_ids, policies.DISPUTE, deadline=deadline, has_sender=False)

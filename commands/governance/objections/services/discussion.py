@@ -9,7 +9,7 @@ from bot.framework.quotas import DailyQuota, require_remaining_quota
 from bot.framework.undo import undo_conflict_error
 from bot.i18n import Plural, Text
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import estimates
 from commands.governance.objections.domain import DiscussionCommentPosted
 from commands.governance.objections.selectors import objections
 from storage import audit
@@ -67,7 +67,7 @@ def post_comment(ctx: Context, poll: Poll, text: str, thread: Sequence[Objection
     notified = {poll.proposer_number, *(earlier.author_number for earlier in thread)} - {author}
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, poll.group_id, notified)
     delivery_log.schedule_bulk_notification_planning(ctx.tx, person_ids, ctx.now)
-    return DiscussionCommentPosted(comment, tuple(forecast.render_warnings(ctx, person_ids)))
+    return DiscussionCommentPosted(comment, tuple(estimates.render_warnings(ctx, person_ids)))
 
 
 def post_reply(ctx: Context, comment: Objection, text: str) -> DiscussionCommentPosted:

@@ -12,7 +12,7 @@ from commands.polls.domain.changes import ChosenTime, TimeChosen
 from commands.polls.domain.events import TimeChoiceUndone, scheduled_meeting_hook
 from commands.polls.domain.time_slots import parse_time_slot_option, select_time_slot
 from commands.polls.permissions import require_can_manage
-from commands.polls.selectors.agreed_times import forecast_chosen_time
+from commands.polls.selectors.agreed_times import estimate_chosen_time_delivery
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing.announcing import announce_changed_outcome, mark_event_changed, publish_chosen_time
 from commands.polls.services.closing.close import close_poll
@@ -42,7 +42,9 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
     if poll.state == PollStatus.CLOSED:
         is_change = poll.has_event
         _change_time(ctx, poll, index)
-        return TimeChosen(poll.options[index], None, None, forecast_chosen_time(ctx, poll), is_change=is_change)
+        return TimeChosen(
+            poll.options[index], None, None, estimate_chosen_time_delivery(ctx, poll), is_change=is_change
+        )
     find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
     earlier_meeting = find_meeting(ctx.tx, poll) if find_meeting else None
     close_poll(ctx, poll, ctx.membership.participant_number, chosen_slot_key=format_option_key(index))
@@ -52,8 +54,8 @@ def choose_time(ctx: Context, command: ChoosePollTime) -> TimeChosen:
     undo_state = None
     if not poll.rules.is_determined_by_facilitator:
         undo_state = ChosenTime(poll.key, meeting.short_id if meeting else None, poll.event_revision)
-    forecast = forecast_chosen_time(ctx, poll) if poll.has_event else None
-    return TimeChosen(poll.options[index], meeting, undo_state, forecast)
+    estimate = estimate_chosen_time_delivery(ctx, poll) if poll.has_event else None
+    return TimeChosen(poll.options[index], meeting, undo_state, estimate)
 
 
 def _change_time(ctx: Context, poll: Poll, index: int) -> None:

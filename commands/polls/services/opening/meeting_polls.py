@@ -11,8 +11,8 @@ from commands.common.context import Context
 from commands.polls.commands.opening import OpenPoll
 from commands.polls.domain.changes import PollPosted
 from commands.polls.domain.time_slots import format_time_slot_option
-from commands.polls.selectors.forecasts import forecast_opening, list_chat_channels
-from commands.polls.selectors.receipts import find_outlook
+from commands.polls.selectors.delivery import estimate_opening_audience, list_chat_channels
+from commands.polls.selectors.receipts import format_receipt_deadline
 from commands.polls.services.opening.create import store_and_open_poll
 from commands.polls.services.opening.duplicates import require_not_duplicate
 from commands.polls.services.opening.quotas import require_poll_quota
@@ -44,8 +44,8 @@ def open_availability_poll(
     poll = store_and_open_poll(ctx, prepared)
     posted = PollPosted(
         poll=poll,
-        audience=forecast_opening(ctx, poll),
-        outlook=find_outlook(ctx, poll),
+        audience=estimate_opening_audience(ctx, poll),
+        deadline_text=format_receipt_deadline(ctx, poll),
         channels=list_chat_channels(ctx),
     )
     return poll, render_poll_posted(posted, ctx.group.language)

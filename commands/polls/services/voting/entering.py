@@ -6,11 +6,11 @@ from bot.errors import CommandError, permission_denied_error
 from bot.framework.params import PersonRef
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.common.delivery import forecast
+from commands.common.delivery import estimates
 from commands.polls import permissions
 from commands.polls.commands.voting import CastVote
 from commands.polls.domain.votes import BallotPaper, VoteEntered, VoteReceipt
-from commands.polls.selectors.forecasts import get_entered_vote_policy
+from commands.polls.selectors.delivery import get_entered_vote_policy
 from commands.polls.services.voting import admission, ballot_box, parsing
 from storage.account import delivery_log, linking
 from storage.polls import exclusions, voters
@@ -33,8 +33,10 @@ def enter_vote(ctx: Context, command: CastVote, member: PersonRef) -> VoteReceip
     ballot_box.record_vote(ctx, paper, vote)
     delivery_log.schedule_notification_planning(ctx.tx, member.person_id, ctx.now)
     policy = get_entered_vote_policy(paper.poll)
-    planned = forecast.make_forecast(ctx, [member.person_id], policy, deadline=paper.poll.closes_at, is_repeat=True)
-    return VoteReceipt(paper.poll, paper.voter, VoteEntered(member.name, vote.choice, planned))
+    estimate = estimates.estimate_delivery(
+        ctx, [member.person_id], policy, deadline=paper.poll.closes_at, is_repeat=True
+    )
+    return VoteReceipt(paper.poll, paper.voter, VoteEntered(member.name, vote.choice, estimate))
 
 
 def require_can_enter_vote(ctx: Context, poll: Poll, member: PersonRef) -> Voter:

@@ -6,8 +6,8 @@ from datetime import datetime
 from typing import Final
 
 from commands.polls.domain.consensus import can_be_blocked
-from commands.polls.domain.details import Prospect
-from commands.polls.domain.prospects import has_prospect, make_prospect
+from commands.polls.domain.details import OutcomeProjection
+from commands.polls.domain.projections import has_projection, project_outcome
 from commands.polls.selectors.counts import count_as_things_stand, count_voters_on_roll
 from commands.polls.selectors.records import list_awaited_confirmers, needs_determination
 from storage.objections import objections
@@ -19,23 +19,23 @@ MAX_ROLL_COUNTED_FOR_NOTICES: Final = 200
 """Each voter's notice has its own transaction, so counting the roll for each takes quadratic time."""
 
 
-def find_prospect(tx: UnitOfWork, poll: Poll, now: datetime) -> Prospect | None:
-    """Return the prospect that members see on a card or a page, or None if the poll has none."""
-    return _read_prospect(tx, poll, now, is_counted=True) if has_prospect(poll) else None
+def find_projection(tx: UnitOfWork, poll: Poll, now: datetime) -> OutcomeProjection | None:
+    """Return the projection that members see on a card or a page, or None if the poll has none."""
+    return _read_projection(tx, poll, now, is_counted=True) if has_projection(poll) else None
 
 
-def find_prospect_for_notice(tx: UnitOfWork, poll: Poll, now: datetime) -> Prospect | None:
-    """Return the prospect for a notice, a receipt or a list, in which a large roll is not counted."""
-    if not has_prospect(poll):
+def find_projection_for_notice(tx: UnitOfWork, poll: Poll, now: datetime) -> OutcomeProjection | None:
+    """Return the projection for a notice, a receipt or a list, in which a large roll is not counted."""
+    if not has_projection(poll):
         return None
-    return _read_prospect(tx, poll, now, is_counted=count_voters_on_roll(poll) <= MAX_ROLL_COUNTED_FOR_NOTICES)
+    return _read_projection(tx, poll, now, is_counted=count_voters_on_roll(poll) <= MAX_ROLL_COUNTED_FOR_NOTICES)
 
 
-def _read_prospect(tx: UnitOfWork, poll: Poll, now: datetime, *, is_counted: bool) -> Prospect:
-    def read() -> Prospect:
+def _read_projection(tx: UnitOfWork, poll: Poll, now: datetime, *, is_counted: bool) -> OutcomeProjection:
+    def read() -> OutcomeProjection:
         summary = objections.summarize_objections(tx, poll.id)
         is_blocked = bool(summary.open_short_ids) and (poll.is_record or can_be_blocked(poll))
-        return make_prospect(
+        return project_outcome(
             poll,
             count_as_things_stand(tx, poll, summary, now, assumes_resolution=is_blocked) if is_counted else None,
             has_objection=bool(summary.open_short_ids),
@@ -47,4 +47,4 @@ def _read_prospect(tx: UnitOfWork, poll: Poll, now: datetime, *, is_counted: boo
             needs_determination=needs_determination(tx, poll),
         )
 
-    return tx.read_once((Prospect, poll.id, is_counted), read)
+    return tx.read_once((OutcomeProjection, poll.id, is_counted), read)

@@ -13,19 +13,19 @@ from bot.domain.polls.results import BallotCount, PollResult
 from bot.ids import ParticipantNumber
 from commands.polls.domain.consensus import CONSENSUS_METHODS
 from commands.polls.domain.counting.silence import list_silent_groups
-from commands.polls.domain.details import Prospect
+from commands.polls.domain.details import OutcomeProjection
 from commands.polls.domain.records import is_upheld
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
 
 
-def has_prospect(poll: Poll) -> bool:
+def has_projection(poll: Poll) -> bool:
     """Return whether a poll is open, and is a record or seeks consensus on a proposal."""
     seeks_consensus = poll.method in CONSENSUS_METHODS and poll.is_proposal and not poll.rules.is_secret
     return poll.state == PollStatus.OPEN and (seeks_consensus or poll.is_record)
 
 
-def make_prospect(
+def project_outcome(
     poll: Poll,
     count: PollResult | None,
     *,
@@ -34,12 +34,12 @@ def make_prospect(
     is_blocked: bool = False,
     has_proposer_voted: Callable[[], bool] = lambda: False,
     awaited_confirmers: Collection[ParticipantNumber] = (),
-) -> Prospect:
-    """Build a prospect from the count as things stand, which is None if the roll was not read."""
+) -> OutcomeProjection:
+    """Build a projection from the count as things stand, which is None if the roll was not read."""
     is_group_missing = count is not None and bool(list_silent_groups(count.stakeholder_rows))
     shortfall = None if count is None or _is_enough(poll, count) else count
     responses = shortfall.overall_row.voted_count if shortfall else 0
-    return Prospect(
+    return OutcomeProjection(
         is_counted=count is not None,
         has_objection=has_objection,
         is_blocked=is_blocked,

@@ -31,12 +31,12 @@ from storage.account.delivery_log import Notification
 from storage.members import memberships
 
 MAX_RECIPIENTS: Final = delivery_log.NOTIFICATION_PLANNING_BATCH_SIZE
-"""The most people whose settings a forecast loads. More would hold up other commands."""
+"""The most people whose settings a delivery estimate loads. More would hold up other commands."""
 _IMMINENT_DELAY: Final = timedelta(minutes=15)
 
 
 @frozen
-class Forecast:
+class DeliveryEstimate:
     """When people will hear of something. Above `MAX_RECIPIENTS`, it has no times, and only warns."""
 
     now: datetime
@@ -154,7 +154,7 @@ class Forecast:
         return join_with_overflow_count([self.names[person_id] for person_id in sorted(person_ids)], MAX_LISTED_NAMES)
 
 
-def make_forecast(
+def estimate_delivery(
     ctx: Context,
     person_ids: Iterable[PersonId],
     policy: NotificationPolicy,
@@ -163,7 +163,7 @@ def make_forecast(
     start: datetime | None = None,
     has_sender: bool = True,
     is_repeat: bool = False,
-) -> Forecast:
+) -> DeliveryEstimate:
     """Work out when people will hear of an item that the caller causes in the current group.
 
     Args:
@@ -212,10 +212,10 @@ def _look_up_recipients(
     deadline: datetime | None,
     sender_id: PersonId | None,
     uses_reserve: bool,
-) -> Forecast:
+) -> DeliveryEstimate:
     """Work out each person's time, or the reason why they will not be notified."""
     if not ids:
-        return Forecast(ctx.now, 0)
+        return DeliveryEstimate(ctx.now, 0)
     load_immediate = cache(lambda: delivery_log.list_immediate_notifications(ctx.tx, ids, ctx.now - DAY))
 
     def list_immediate(person_id: PersonId) -> list[Notification]:
@@ -225,13 +225,13 @@ def _look_up_recipients(
     rows = notifications.list_settings_with_absences(ctx.tx, ctx.group.id, ids, ctx.now)
     recipients = [settings for settings, _ in rows]
     mention_routes = mentions.get_usable_routes(ctx, recipients)
-    invited = invitees.get_prospects(ctx, recipients, policy, start, uses_reserve=uses_reserve)
-    forecast = Forecast(ctx.now, len(ids), has_mentions=bool(mention_routes))
+    invited = invitees.get_invitee_reach(ctx, recipients, policy, start, uses_reserve=uses_reserve)
+    estimate = DeliveryEstimate(ctx.now, len(ids), has_mentions=bool(mention_routes))
     for settings, absences in rows:
         person_id = settings.person_id
         invitee = invited.get(person_id)
         route = mention_routes.get(person_id)
-        forecast.names[person_id] = invitee.name if invitee else settings.name
+        estimate.names[person_id] = invitee.name if invitee else settings.name
         is_reached = invitee.can_be_emailed if invitee else settings.is_reachable(ctx.now) or route is not None
         has_only_card = route is not None and not policy.is_mentioned
         must_accept_first = invitee is not None and not invitee.accepts_topic
@@ -247,52 +247,52 @@ def _look_up_recipients(
                 last_email_at = invitee.last_email_at
             send_at, away_until = timing.predict_announcement_time(recipient, speed, start, deadline, last_email_at)
             _add_time(
-                forecast, person_id, send_at, away_until, is_late=deadline is not None and start < deadline <= send_at
+                estimate, person_id, send_at, away_until, is_late=deadline is not None and start < deadline <= send_at
             )
         elif has_only_card:
-            forecast.unmentioned.append(person_id)
+            estimate.unmentioned.append(person_id)
         elif must_accept_first:
-            forecast.unaccepted.append(person_id)
+            estimate.unaccepted.append(person_id)
         else:
-            forecast.unreached.append(person_id)
-    return forecast
+            estimate.unreached.append(person_id)
+    return estimate
 
 
 def _add_time(
-    forecast: Forecast, person_id: PersonId, send_at: datetime, away_until: datetime | None, *, is_late: bool
+    estimate: DeliveryEstimate, person_id: PersonId, send_at: datetime, away_until: datetime | None, *, is_late: bool
 ) -> None:
     if away_until is not None:
-        forecast.away[person_id] = away_until
+        estimate.away[person_id] = away_until
     if is_late:
-        forecast.too_late.append(person_id)
-    elif away_until is None or forecast.recipient_count == 1:  # One absence must not set the time for all.
-        forecast.times[person_id] = send_at
+        estimate.too_late.append(person_id)
+    elif away_until is None or estimate.recipient_count == 1:  # One absence must not set the time for all.
+        estimate.times[person_id] = send_at
 
 
-def address_to_group(ctx: Context, planned: Forecast) -> Forecast:
-    """Adapt a forecast to something for the whole group, where an absence matters only if it ends too late."""
-    planned = replace(planned, is_for_group=True, away={})
-    for person_id in sorted(planned.unreached)[:MAX_LISTED_NAMES]:
+def address_to_group(ctx: Context, estimate: DeliveryEstimate) -> DeliveryEstimate:
+    """Adapt a delivery estimate to something for the whole group, where an absence matters only if it ends too late."""
+    estimate = replace(estimate, is_for_group=True, away={})
+    for person_id in sorted(estimate.unreached)[:MAX_LISTED_NAMES]:
         member = memberships.find_latest_for_person(ctx.tx, ctx.group.id, person_id) if ctx.is_coordinator else None
         if member and member.invitation_status:
             reinvite = partial(ReinviteMember, who=by_number(member.participant_number))
-            return replace(planned, remedy=button_for(Text("Correct address"), reinvite, ctx.group.id, open_form=True))
-    return planned
+            return replace(estimate, remedy=button_for(Text("Correct address"), reinvite, ctx.group.id, open_form=True))
+    return estimate
 
 
-def make_participant_forecast(
+def estimate_delivery_to_participants(
     ctx: Context, numbers: Iterable[ParticipantNumber], policy: NotificationPolicy, *, deadline: datetime | None
-) -> Forecast:
-    """Work out when some participants will hear of an item. See `make_forecast`."""
+) -> DeliveryEstimate:
+    """Work out when some participants will hear of an item. See `estimate_delivery`."""
     ids = notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, numbers)
-    return make_forecast(ctx, ids, policy, deadline=deadline)
+    return estimate_delivery(ctx, ids, policy, deadline=deadline)
 
 
 def render_warnings(
     ctx: Context, person_ids: Iterable[PersonId], policy: NotificationPolicy = policies.NOTICE
 ) -> tuple[Block, ...]:
-    """Name those who will miss an item, in a reply that promises no time. See `make_forecast`."""
-    return make_forecast(ctx, person_ids, policy).render_warnings()
+    """Name those who will miss an item, in a reply that promises no time. See `estimate_delivery`."""
+    return estimate_delivery(ctx, person_ids, policy).render_warnings()
 
 
 def warn_of_unreached_members(ctx: Context, form: Form, field_name: str, policy: NotificationPolicy) -> Form:
@@ -302,8 +302,8 @@ def warn_of_unreached_members(ctx: Context, form: Form, field_name: str, policy:
     person_ids = memberships.list_active_person_ids(ctx.tx, ctx.group.id, limit=MAX_RECIPIENTS + 2)
     if len(person_ids) > MAX_RECIPIENTS + 1:
         return form  # The confirmation warns about those who were chosen.
-    planned = make_forecast(ctx, person_ids, policy.with_speed(Speed.DAILY))
-    warnings = replace(planned, away={}).format_warnings()
+    estimate = estimate_delivery(ctx, person_ids, policy.with_speed(Speed.DAILY))
+    warnings = replace(estimate, away={}).format_warnings()
 
     def add_hint(other: FormField) -> FormField:
         if other.name != field_name or not warnings:

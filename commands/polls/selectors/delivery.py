@@ -11,7 +11,7 @@ from bot.framework.inbox import NotificationPolicy, Privacy
 from bot.i18n import TextArg
 from bot.ids import PersonId
 from commands.common.context import Context
-from commands.common.delivery import forecast, policies
+from commands.common.delivery import estimates, policies
 from commands.polls.domain.changes import AffectedVoters, NotEmailed
 from commands.polls.domain.details import has_automatic_reminder
 from storage.groups import groups
@@ -57,26 +57,28 @@ def get_roll_result_policy(poll: Poll) -> NotificationPolicy:
     return replace(policies.RESULT, is_mentioned=False, joins_next_message=True, ignores_holiday=poll.has_record_date)
 
 
-def forecast_edit(ctx: Context, poll: Poll, *, invalidated_count: int, valid_count: int) -> AffectedVoters | None:
+def find_affected_voters(
+    ctx: Context, poll: Poll, *, invalidated_count: int, valid_count: int
+) -> AffectedVoters | None:
     """Work out when the voters hear of an edit, or return None if it affects nobody."""
     if not invalidated_count and not valid_count:
         return None
     speed = Speed.AT_ONCE if invalidated_count else Speed.DAILY
-    return AffectedVoters(invalidated_count, valid_count, forecast_for_roll(ctx, poll, speed))
+    return AffectedVoters(invalidated_count, valid_count, estimate_delivery_to_roll(ctx, poll, speed))
 
 
-def forecast_for_roll(ctx: Context, poll: Poll, speed: Speed) -> forecast.Forecast:
+def estimate_delivery_to_roll(ctx: Context, poll: Poll, speed: Speed) -> estimates.DeliveryEstimate:
     """Work out when a reminder or an edit would reach each voter.
 
     It covers the whole roll, because a name or a person's hour would tell who has voted.
     """
     person_ids = participation.list_roll_person_ids(ctx.tx, poll.id)
     policy = get_vote_policy(poll).with_speed(speed)
-    planned = forecast.make_forecast(ctx, person_ids, policy, deadline=poll.closes_at, is_repeat=True)
-    return replace(planned, is_for_group=True)
+    estimate = estimates.estimate_delivery(ctx, person_ids, policy, deadline=poll.closes_at, is_repeat=True)
+    return replace(estimate, is_for_group=True)
 
 
-def forecast_opening(ctx: Context, poll: Poll) -> forecast.Forecast | NotEmailed:
+def estimate_opening_audience(ctx: Context, poll: Poll) -> estimates.DeliveryEstimate | NotEmailed:
     """Work out who will hear of an open or scheduled poll, and when."""
     if poll.is_open_call:
         return NotEmailed(len(set(people.list_email_only_person_ids(ctx.tx, poll.group_id)) - {ctx.person_id}))
@@ -85,11 +87,11 @@ def forecast_opening(ctx: Context, poll: Poll) -> forecast.Forecast | NotEmailed
     else:
         voter_ids = participation.list_roll_person_ids(ctx.tx, poll.id)
     if poll.is_draft:
-        return forecast.address_to_group(ctx, forecast.make_forecast(ctx, voter_ids, policies.DRAFT))
-    return forecast.address_to_group(ctx, make_opening_forecast(ctx, poll, voter_ids))
+        return estimates.address_to_group(ctx, estimates.estimate_delivery(ctx, voter_ids, policies.DRAFT))
+    return estimates.address_to_group(ctx, estimate_opening_delivery(ctx, poll, voter_ids))
 
 
-def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[PersonId]) -> forecast.Forecast:
+def estimate_opening_delivery(ctx: Context, poll: Poll, voter_ids: Iterable[PersonId]) -> estimates.DeliveryEstimate:
     """Work out when voters hear of a new poll, which need not be stored yet.
 
     A poll that cannot lead to a decision is sent only to those without a chat, unless it collects answers.
@@ -97,8 +99,10 @@ def make_opening_forecast(ctx: Context, poll: Poll, voter_ids: Iterable[PersonId
     if not (poll.is_proposal or poll.collects_answers):
         voter_ids = set(voter_ids).intersection(people.list_email_only_person_ids(ctx.tx, poll.group_id))
     start = max(ctx.now, poll.opens_at)
-    planned = forecast.make_forecast(ctx, voter_ids, get_opening_policy(poll), deadline=poll.closes_at, start=start)
-    return replace(planned, is_for_group=True)
+    estimate = estimates.estimate_delivery(
+        ctx, voter_ids, get_opening_policy(poll), deadline=poll.closes_at, start=start
+    )
+    return replace(estimate, is_for_group=True)
 
 
 def list_chat_channels(ctx: Context) -> list[TextArg]:

@@ -9,7 +9,7 @@ from random import Random  # noqa: TID251 - with a seed
 import pytest
 
 from bot.domain.delivery_log import UNDO_DELAY
-from commands.common.delivery import forecast
+from commands.common.delivery import estimates
 from tests.support.harness import START, World
 from tests.support.scenarios.chat_and_email import open_chat_and_email_world
 from tests.support.scenarios.groups import create_group
@@ -17,10 +17,10 @@ from tests.support.scenarios.read_models import run_query
 
 
 @pytest.mark.parametrize(("limit", "form_warns"), [(3, True), (2, False)])
-async def test_forecast_is_exact_up_to_its_limit(
+async def test_estimate_is_exact_up_to_its_limit(
     world: World, monkeypatch: pytest.MonkeyPatch, limit: int, form_warns: bool
 ) -> None:
-    monkeypatch.setattr(forecast, "MAX_RECIPIENTS", limit)
+    monkeypatch.setattr(estimates, "MAX_RECIPIENTS", limit)
     ana, ben, *_ = await create_group(world)
     await ben.send("/settings messages:off")
     reply = await ana.send('/poll "Tea?"')
