@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from selectolax.lexbor import LexborHTMLParser, LexborNode
+from typing_extensions import override
 
 _INLINE_TAGS = frozenset({"a", "bdi", "code", "span", "strong", "time"})
 """The elements that continue a word. All others are read with a space on each side."""
@@ -20,6 +21,7 @@ class Element:
 
     node: LexborNode
 
+    @override
     def __repr__(self) -> str:
         """Show the element's HTML in a failed assertion."""
         return " ".join((self.node.html or "").split())
