@@ -34,7 +34,7 @@ def test_consecutive_items_share_a_list() -> None:
 
 
 def test_only_the_first_row_below_a_selection_joins_its_form() -> None:
-    menu = Select(label=Text("Rule"), path="rules", param_name="rule", options=())
+    menu = Select(label=Text("Rule"), path="rules", values=(), param_name="rule", options=())
     chosen = replace(menu, selected_value="majority")
     row = ButtonRow((Button(Text("Use"), "rules use"),))
     assert group_blocks([chosen, row, row], can_submit=True) == [SelectForm(chosen, row.buttons), row]
