@@ -245,7 +245,7 @@ def render_table_rows_as_lines(
                 yield render_line(Text("{label} {value}", label=Bold(_with_colon(label)), value=value))
         case Breakdown():
             for label, numbers in block.rows:
-                counts = ", ".join(_format_counts(block.categories, numbers, render_line))
+                counts = ", ".join(map(render_line, _format_counts(block, numbers)))
                 yield f"{render_line(_with_colon(label))} {counts}"
         case Table(is_list=True):
             yield from (render_line(cell) for row in block.rows for cell in row)
@@ -274,17 +274,11 @@ def drop_empty_columns(table: Table, render_line: Callable[[LazyText], str]) -> 
     return Table(head, tuple(body))
 
 
-def _format_counts(
-    parts: Sequence[LazyText], numbers: Sequence[int], render_line: Callable[[LazyText], str]
-) -> list[str]:
-    """Format each count with its category, omitting zeros unless all are zero. A single category is not named."""
-    if len(parts) == 1:
-        return [render_line(Text("{n}", n=numbers[0]))]
-    return [
-        render_line(Text("{n} {item}", context="tally", n=number, item=part))
-        for part, number in zip(parts, numbers, strict=True)
-        if number or not any(numbers)
-    ]
+def _format_counts(block: Breakdown, numbers: Sequence[int]) -> list[Text]:
+    """Format a row's counts. A single category is not named."""
+    if len(block.categories) == 1:
+        return [Text("{n}", n=numbers[0])]
+    return block.format_named_counts(numbers)
 
 
 def format_quote(quote: Quote) -> LazyText:
