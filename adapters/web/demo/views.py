@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import field, replace
 from datetime import date
 from enum import StrEnum
+from itertools import pairwise
 from typing import Any, Final
 
 from typing_extensions import override
@@ -20,7 +21,18 @@ from adapters.web.demo.history import GROUP_PATH
 from adapters.web.views.forms import render_html_form
 from adapters.web.views.layout import TEMPLATES
 from bot.addresses import MessageRef
-from bot.blocks import Breakdown, FieldList, expand_menus, split_overflow_menu, to_chat_blocks
+from bot.blocks import (
+    Breakdown,
+    ButtonRow,
+    Chart,
+    ChatBlock,
+    FieldList,
+    Paragraph,
+    Select,
+    expand_menus,
+    split_overflow_menu,
+    to_chat_blocks,
+)
 from bot.contracts.interactions import UserLocale
 from bot.framework.context import CommandContext
 from bot.framework.modules import get_unlisted_paths
@@ -81,6 +93,39 @@ class _ChatMarkup(PageMarkup):
         if isinstance(target, MessageRef) and (url := self.find_page_url(target)):
             return PageMarkup.render_link(self, strip_links(rendered), url)
         return PageMarkup.render_link(self, rendered, target)
+
+
+@frozen
+class ChatRow:
+    """A block of a message, with the buttons that Slack shows beside it."""
+
+    block: ChatBlock
+    position: int
+    """The block's place in its message, from 1."""
+    accessory: ButtonRow | None = None
+
+
+def arrange_chat_rows(blocks: Sequence[ChatBlock]) -> tuple[list[ChatRow], list[ChatRow]]:
+    """Arrange a message's blocks as the rows before its overflow menu and those after it.
+
+    The menu follows the first controls that have a row of their own, together with the buttons directly below them.
+    Without such controls, it comes last.
+    """
+    rows: list[ChatRow] = []
+    previous: ChatBlock | None = None
+    for position, block in enumerate(blocks, start=1):
+        if isinstance(block, ButtonRow) and block.is_beside_text and isinstance(previous, Chart | Paragraph):
+            rows[-1] = replace(rows[-1], accessory=block)
+        else:
+            rows.append(ChatRow(block, position))
+        previous = block
+    for end, (row, following) in enumerate(pairwise(rows), start=1):
+        if isinstance(row.block, ButtonRow | Select) and not isinstance(following.block, ButtonRow):
+            return rows[:end], rows[end:]
+    return rows, []
+
+
+TEMPLATES.globals.update(arrange_chat_rows=arrange_chat_rows)
 
 
 def _prefix_ids(attribute: re.Match[str]) -> str:
