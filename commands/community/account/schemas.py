@@ -34,6 +34,16 @@ class InboxItem(Schema):
 class Inbox(SinglePage[InboxItem]):
     """The items that need the caller's attention, most urgent first."""
 
+    @property
+    def requests(self) -> list[InboxItem]:
+        """The items that ask something of the caller."""
+        return [item for item in self.items if not item.is_informational]
+
+    @property
+    def news(self) -> list[InboxItem]:
+        """The items that only inform."""
+        return [item for item in self.items if item.is_informational]
+
     def find_next_item(self, current_id: str) -> InboxItem | None:
         """Return the most urgent item that asks for something, apart from those about the subject `current_id`."""
         return next((item for item in self.items if not item.is_informational and item.subject_id != current_id), None)

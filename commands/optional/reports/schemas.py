@@ -46,6 +46,18 @@ class TurnoutHistory(Turnout):
     months: list[MonthTurnout]
     """Oldest first, from the start of the group's visible history until now."""
 
+    @property
+    def recent_trend(self) -> list[tuple[str, int | None]]:
+        """The label and percentage of the last six months, beginning with the first of them that has a turnout.
+
+        It is empty if fewer than three have one, because those show no trend.
+        """
+        months = self.months[-6:]
+        measured = [index for index, month in enumerate(months) if month.percent is not None]
+        if len(measured) < 3:
+            return []
+        return [(month.label, month.percent) for month in months[measured[0] :]]
+
 
 class ReportFilters(Schema):
     """The period of a report."""
