@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
 from datetime import UTC
 from typing import Literal
 
@@ -9,7 +10,7 @@ from pydantic import AwareDatetime, Field
 from typing_extensions import override
 
 from bot.domain.schemas import Action, CursorPage, Schema, StakeholderGroupRef, Tabular
-from commands.polls.schemas import TextSegment, Vote
+from commands.polls.schemas import Poll, TextSegment, Vote
 
 
 class Statement(Schema):
@@ -31,6 +32,11 @@ class ObjectorReview(Schema):
     changes: list[list[TextSegment]]
     """The lines of the proposal that have changed since they objected."""
     answers: list[Action]
+
+    @property
+    def casts_vote(self) -> bool:
+        """Whether resolving the objection also casts its author's vote."""
+        return "vote" in self.answers[0].arguments
 
 
 class Objection(Schema):
@@ -72,6 +78,38 @@ class Objection(Schema):
     review: ObjectorReview | None
     """Null except for the author of an unresolved objection, after a response or an edit."""
     actions: list[Action]
+
+    @property
+    def is_unresolved(self) -> bool:
+        """Whether it is an objection that still stands."""
+        return self.kind == "objection" and self.state in ("open", "answered", "maintained")
+
+    @property
+    def reply_action(self) -> Action | None:
+        """The action that adds a reply to its thread, if the viewer may."""
+        actions = (action for entry in (self, *self.replies) for action in entry.actions)
+        return next((action for action in actions if action.command == "comment reply"), None)
+
+    @property
+    def menu_actions(self) -> list[Action]:
+        """The rarely needed actions of an objection or a public comment."""
+        commands = ("objection overrule", "objection withdraw", "comment hide")
+        return [action for action in self.actions if action.command in commands]
+
+    @property
+    def actions_above_response(self) -> list[Action]:
+        """The actions that precede any response. Below it, "I also object" would seem to answer the response."""
+        return [action for action in self.actions if self.response and action.command == "objection support"]
+
+    @property
+    def main_actions(self) -> list[Action]:
+        """The actions that are neither in its menu nor above its response."""
+        shown = self.menu_actions + self.actions_above_response
+        return [action for action in self.actions if action not in shown]
+
+    def list_actions_except(self, *commands: str) -> list[Action]:
+        """List its actions without those that run certain commands."""
+        return [action for action in self.actions if action.command not in commands]
 
 
 class ObjectionTable(CursorPage[Objection], Tabular):
@@ -129,6 +167,46 @@ class Discussion(ObjectionTable):
     actions: list[Action]
     form: Action | None = Field(exclude=True)
     """The comment form that a page embeds, unless comments join the discussion. Its arguments are short ids."""
+
+    @property
+    def object_actions(self) -> list[Action]:
+        """The actions that raise an objection."""
+        return [action for action in self.actions if "kind" not in action.arguments]
+
+    @property
+    def comment_actions(self) -> list[Action]:
+        """The actions that add a comment."""
+        return [action for action in self.actions if "kind" in action.arguments]
+
+    @property
+    def items_by_id(self) -> dict[str, Objection]:
+        """The objections and comments to which the timeline refers."""
+        return {item.id: item for item in self.items}
+
+    @property
+    def to_review(self) -> list[Objection]:
+        """The viewer's objections that they have yet to resolve or maintain, after a response or an edit."""
+        return [item for item in self.items if item.review and item.state != "maintained"]
+
+    def list_blocking(self, poll: Poll, excluding: Collection[Objection]) -> list[Objection]:
+        """List the objections that block the poll, apart from some that are shown elsewhere."""
+        if not poll.can_be_blocked:
+            return []
+        return [item for item in self.items if item.is_unresolved and item not in excluding]
+
+    def list_timeline(self, excluding: Iterable[Objection]) -> list[TimelineEntry]:
+        """List the timeline without the poll's opening events, and without items that are shown elsewhere."""
+        omitted_ids = {"version-1", "voting-started", *(item.id for item in excluding)}
+        return [entry for entry in self.timeline if entry.id not in omitted_ids]
+
+    def list_commenter_names(self, group: StakeholderGroupRef) -> list[str]:
+        """Name the members of a stakeholder group who have commented or replied, each of them once."""
+        replies = [reply for item in self.items for reply in item.replies]
+        names: dict[str, str] = {}
+        for entry in (*self.items, *replies):
+            if entry.state == "posted" and entry.stakeholder_group == group and entry.author_name:
+                names.setdefault(entry.author_name.lower(), entry.author_name)
+        return list(names.values())
 
 
 class Disposition(ObjectionTable):
