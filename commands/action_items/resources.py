@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import partial
 
 from bot.blocks import ButtonStyle
-from bot.dates.units import DAY, WEEK
+from bot.dates.units import DAY
 from bot.domain.audit_chain import parse_facts
 from bot.domain.schemas import PAGE_SIZE, CursorPage, PersonRef, make_breaks
 from bot.framework.calls import button_for, by_number
@@ -212,9 +212,7 @@ def _collect_visible_poll_ids(ctx: Context, rows: Sequence[ActionItem]) -> set[s
 def _find_urgency(row: ActionItem, now: datetime) -> schemas.Urgency | None:
     if row.ended_at is not None:
         return None
-    if row.is_overdue(now):
-        return schemas.Urgency.OVERDUE
-    return schemas.Urgency.DUE_SOON if row.is_overdue(now + WEEK) else schemas.Urgency.LATER
+    return schemas.Urgency.from_due_date(row.due_at, now)
 
 
 RESOURCES = (

@@ -60,6 +60,16 @@ class DigestResult(Schema):
     by_stakeholder_group: list[DigestVotes]
     """Empty for a secret ballot, and for ballots that cannot be added up."""
 
+    def count_by_side(self, row: DigestVotes) -> dict[str, int]:
+        """Count a row's voters in favour, against, neutral and absent. It needs `is_for_or_against`."""
+        against = len(self.choices) - self.neutral_choice_count - 1
+        return {
+            "in_favour": sum(row.counts[:against]),
+            "against": row.counts[against],
+            "neutral": sum(row.counts[against + 1 :]),
+            "absent": row.eligible - sum(row.counts),
+        }
+
 
 class DigestEntry(Schema):
     """One line of a digest."""
@@ -78,6 +88,11 @@ class DigestSection(Schema):
     entries: list[DigestEntry]
     total: int
     """The number of entries before any limit."""
+
+    @property
+    def unlisted_count(self) -> int:
+        """The number of entries that the limit has left out."""
+        return max(self.total - len(self.entries), 0)
 
 
 class Digest(Schema):

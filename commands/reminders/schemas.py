@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+from itertools import groupby
 from typing import Literal
 
 from pydantic import AwareDatetime, Field
 
+from bot.dates.units import WEEK
 from bot.domain.schemas import Action, FilterText, PersonRef, Schema, SeriesDetails, SinglePage
 
 
@@ -39,6 +42,7 @@ class ScheduledReminder(Reminder):
 
 
 ScheduleView = Literal["all", "mine", "group", "repeating"]
+SchedulePeriod = Literal["due", "soon", "later"]
 
 
 class ReminderScheduleFilters(Schema):
@@ -56,6 +60,17 @@ class ReminderSchedule(SinglePage[ScheduledReminder], use_attribute_docstrings=T
     """False if there are so many that the latest are left out."""
     form: Action | None = Field(exclude=True)
     """The form that the page embeds."""
+
+    def group_by_period(self, local_now: datetime) -> list[tuple[SchedulePeriod, list[ScheduledReminder]]]:
+        """Group the reminders into those that were sent, those of the caller's next seven days, and the rest."""
+
+        def get_period(reminder: ScheduledReminder) -> SchedulePeriod:
+            if reminder.sent_at or reminder.due_at is None:
+                return "due"
+            day = reminder.due_at.astimezone(local_now.tzinfo).date()
+            return "soon" if day - local_now.date() < WEEK else "later"
+
+        return [(period, list(reminders)) for period, reminders in groupby(self.items, get_period)]
 
 
 class ReminderKey(Schema):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from enum import StrEnum
 
 from pydantic import AwareDatetime
@@ -78,6 +79,16 @@ class Turn(Exportable):
             self.explanation,
         )
 
+    @property
+    def is_upcoming(self) -> bool:
+        """Whether it is still to start."""
+        return self.state in (TurnState.PLANNED, TurnState.CONFIRMED)
+
+    @property
+    def is_remaining(self) -> bool:
+        """Whether it is current or upcoming."""
+        return self.state is TurnState.CURRENT or self.is_upcoming
+
 
 class TurnShare(Schema):
     """The number of turns that a stakeholder group has had."""
@@ -117,6 +128,34 @@ class Rotation(Schema):
     double_role_actions: list[Action]
     """What the caller can do about that."""
     actions: list[Action]
+
+    @property
+    def stakeholder_groups(self) -> list[StakeholderGroupRef | None]:
+        """Those that have a share, and then those of other holders. None stands for holders who have none."""
+        sharing = (share.stakeholder_group for share in self.shares)
+        serving = (holder.stakeholder_group for turn in self.turns for holder in turn.holders)
+        return list(dict.fromkeys((*sharing, *serving)))
+
+    @property
+    def turn_counts(self) -> Counter[StakeholderGroupRef | None]:
+        """The turns so far by stakeholder group. None stands for members without one, if they count as a group."""
+        counts: Counter[StakeholderGroupRef | None] = Counter(
+            {share.stakeholder_group: share.turn_count for share in self.shares}
+        )
+        if self.turn_count_without_stakeholder_group is not None:
+            counts[None] = self.turn_count_without_stakeholder_group
+        return counts
+
+    @property
+    def equal_share(self) -> float:
+        """The number of turns that each stakeholder group would have had if all had the same, or 0 without any."""
+        counts = self.turn_counts
+        return counts.total() / len(counts) if counts else 0
+
+    @property
+    def share_scale(self) -> float:
+        """The number of turns that fills a bar. An equal share is half of it, unless a count would not fit."""
+        return max([2 * self.equal_share, *self.turn_counts.values()])
 
 
 class RotationList(SinglePage[Rotation]):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from enum import StrEnum
+from itertools import pairwise
 
 from pydantic import AwareDatetime
 
@@ -76,3 +77,8 @@ class Verification(Schema):
     """The result of looking for the given hash. Null without one, or if the log is damaged."""
     public_entries: list[AuditEntry] | None
     """The latest entries that anyone may see. Null for members, who can list all of them."""
+
+    @property
+    def has_numbering_gaps(self) -> bool:
+        """Whether entries that only members may see lie between the public ones."""
+        return any(newer.id - older.id > 1 for newer, older in pairwise(self.public_entries or ()))

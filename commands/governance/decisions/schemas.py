@@ -16,6 +16,7 @@ from bot.domain.schemas import (
     Schema,
     SinglePage,
 )
+from commands.governance.decisions import commands
 from commands.polls.schemas import OpenPollSummary, Outcome
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import DecisionStatus
@@ -108,6 +109,12 @@ class Decision(DecisionListItem):
     """Oldest first."""
     minority_views: list[MinorityView]
     actions: list[Action]
+
+    @property
+    def menu_actions(self) -> list[Action]:
+        """Routine upkeep, and then what is unavailable. A menu holds them, so challenges and appeals stand out."""
+        routine = [action for action in self.actions if action.command == commands.SupersedeDecision.path]
+        return routine + [action for action in self.actions if action.unavailable_reason and action not in routine]
 
 
 class PendingDecisionList(SinglePage[OpenPollSummary]):

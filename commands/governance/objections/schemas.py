@@ -216,3 +216,8 @@ class Disposition(ObjectionTable):
     answered: int
     accepted: int
     """The number of comments that led to a change."""
+
+    @property
+    def unanswered(self) -> int:
+        """The number of comments that await a response."""
+        return self.total - self.answered

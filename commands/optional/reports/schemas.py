@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import date
+from fractions import Fraction
+from typing import Final
 
 from pydantic import AwareDatetime
 from typing_extensions import override
 
 from bot.domain.schemas import FilterText, Schema, StakeholderGroupRef, Tabular
+
+_MAX_BALANCED_GAP_POINTS: Final = 10
 
 
 class StakeholderTurnout(Schema):
@@ -29,6 +34,14 @@ class Turnout(Schema):
     percent: int | None
     """Null if nobody could vote."""
     by_stakeholder_group: list[StakeholderTurnout]
+
+    def find_row(self, group: StakeholderGroupRef | None) -> StakeholderTurnout | None:
+        """Find the turnout of a stakeholder group, or of the voters who have none."""
+        return next((row for row in self.by_stakeholder_group if row.stakeholder_group == group), None)
+
+    def count_votes(self, group: StakeholderGroupRef | None) -> int:
+        """Count the votes that a stakeholder group cast."""
+        return sum(row.voted for row in self.by_stakeholder_group if row.stakeholder_group == group)
 
 
 class MonthTurnout(Turnout):
@@ -57,6 +70,25 @@ class TurnoutHistory(Turnout):
         if len(measured) < 3:
             return []
         return [(month.label, month.percent) for month in months[measured[0] :]]
+
+    @property
+    def months_with_voters(self) -> list[MonthTurnout]:
+        """The months in which somebody could vote."""
+        return [month for month in self.months if month.eligible]
+
+    @property
+    def recent_months(self) -> list[MonthTurnout]:
+        """The last twelve months at most."""
+        return self.months[-12:]
+
+    def list_monthly_percents(self, group: StakeholderGroupRef | None) -> list[tuple[str, int | None]]:
+        """List each month's label with a stakeholder group's turnout, which is None if it had no voters."""
+        rows = ((month.label, month.find_row(group)) for month in self.months)
+        return [(label, row.percent if row else None) for label, row in rows]
+
+    def list_recent_votes(self, groups: Sequence[StakeholderGroupRef | None]) -> list[tuple[str, list[int]]]:
+        """List each recent month's label with the number of votes that each stakeholder group cast."""
+        return [(month.label, [month.count_votes(group) for group in groups]) for month in self.recent_months]
 
 
 class ReportFilters(Schema):
@@ -94,6 +126,11 @@ class ActionItemCounts(Schema):
     overdue: int
     """Those that were open and past their due date at the end of the period."""
 
+    @property
+    def total(self) -> int:
+        """The number of those that were completed or overdue."""
+        return self.done + self.overdue
+
 
 class ActivityShares(Schema):
     """How one kind of activity was divided among the stakeholder groups."""
@@ -111,6 +148,16 @@ class Balance(Schema):
     seats: list[int]
     """The current number of voting members of each."""
     activities: list[ActivityShares]
+
+    def is_disproportionate(self, activity: ActivityShares, index: int) -> bool:
+        """Return whether a share of an activity is more than 10 points from the share of seats.
+
+        `index` is a position in `stakeholder_groups`.
+        """
+        if not any(self.seats) or not any(activity.counts):
+            return False
+        gap = Fraction(activity.counts[index], sum(activity.counts)) - Fraction(self.seats[index], sum(self.seats))
+        return 100 * abs(gap) > _MAX_BALANCED_GAP_POINTS
 
 
 class ReportLine(Schema):
