@@ -19,6 +19,7 @@ from itertools import count, cycle
 from urllib.parse import urlencode
 
 from bot.frozen import frozen
+from tests.support.web.dom import parse_html
 
 LEAKED_MESSAGE_ID = "a-forwarded-email"
 """The message id of a personal email. Only replies to such an email are read beyond their headers."""
@@ -304,9 +305,7 @@ ATTACKS |= {
 
 def _fetch_csrf_token(target: Target, page: str, headers: Mapping[str, str] | None = None) -> str:
     response = asyncio.run(_send_once(target.port, make_request("GET", page, headers=headers)))
-    match = re.search(rb'name="once" value="([^"]+)"', response)
-    assert match, response[:300]
-    return match[1].decode()
+    return parse_html(response.partition(b"\r\n\r\n")[2].decode()).get("[name=once]")["value"]
 
 
 async def _send_once(port: int, data: bytes) -> bytes:

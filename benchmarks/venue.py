@@ -7,7 +7,6 @@ running meeting open until the last one has finished, and votes. Convenor runs i
 from __future__ import annotations
 
 import asyncio
-import re
 import shutil
 import sys
 import time
@@ -118,12 +117,16 @@ class Room:
 
         self.mail_server.mailboxes[recipient] = receive
         form = await self._open(http, f"/in?next={_MEETING_PATH}")
-        for path in re.findall(r'"(/static/[^"]+)"', form.text):
+        assets = (
+            *form.dom.list_attributes("link[href^='/static/']", "href"),
+            *form.dom.list_attributes("script", "src"),
+        )
+        for path in assets:
             await self._open(http, path)
         await self._open(http, *form.get_submission("Email me a link", mail=recipient))
         opened = await self._open(http, await asyncio.wait_for(links.get(), 300))
         meeting = await self._open(http, *opened.get_submission("Continue"))
-        assert "data-live" in meeting.text, meeting.visible_text
+        assert meeting.dom.select("[data-live]"), meeting.visible_text
 
     async def _open(self, http: ClientSession, path: str, form: Mapping[str, str] | None = None) -> WebPage:
         started_at = time.perf_counter()

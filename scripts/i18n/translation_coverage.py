@@ -246,7 +246,7 @@ async def fetch_public_page(world: World, address: str, language: str) -> str:
     """Request a public page in a language, and return its HTML."""
     pages = PublicPages(world.app.engine, "https://forum.example.org")
     response = await site.fetch_public_page(pages, address, **{"accept-language": language})
-    assert response.status_code == 200, address
+    assert response.status == 200, address
     return response.text
 
 

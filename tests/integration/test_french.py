@@ -22,12 +22,10 @@ from tests.adapters.discord.limit_checks import assert_fits_discord
 from tests.adapters.slack.limit_checks import SCENARIO_LANGUAGES, check_slack
 from tests.support.harness import World
 from tests.support.scenarios.french_month import MONTH, PAGES
+from tests.support.web.dom import parse_html
 
 OTHER_LANGUAGES = [language for language in list_languages() if language not in SCENARIO_LANGUAGES]
-NON_PROSE = re.compile(
-    r'<style.*?</style>|<code.*?</code>|<button[^>]*lang="en">English|<[^>]*>|https?://\S+|\w+\.json|&\w+;',
-    re.DOTALL,
-)
+NON_PROSE = re.compile(r"https?://\S+|\w+\.json")
 """The untranslated parts of a page: styles, code, the language menu, tags, URLs, file names and entities."""
 WORD = re.compile(r"[^\W\d_]+")
 
@@ -71,7 +69,8 @@ async def test_french_group_sees_no_english_words(
         if english_words := extract_words(texts) & english:
             leaks[line] = english_words
     for path in PAGES:
-        if english_words := extract_words((NON_PROSE.sub(" ", await fetch_public_page(world, path, "fr")),)) & english:
+        page = parse_html(await fetch_public_page(world, path, "fr")).copy_without("style, code, button[lang=en]")
+        if english_words := extract_words((NON_PROSE.sub(" ", page.node.text(separator=" ")),)) & english:
             leaks[path] = english_words
     assert leaks == {}
     errors = [record.getMessage() for record in caplog.records if record.levelno >= logging.ERROR]

@@ -402,14 +402,14 @@ async def test_settings_page_switches_a_module(web_coordinator: WebClient) -> No
     assert list_mentions(texts) == []
     page = await client.click("Meetings", await client.get("/harmattan/settings/modules"))
     assert "Modules changed" in page.toast
-    assert 'href="/harmattan/meetings"' in page.html_without_icons
-    assert "ask/meeting.schedule" in (await client.get("/harmattan")).html_without_icons
+    assert "/harmattan/meetings" in page.dom.hrefs
+    assert (await client.get("/harmattan")).dom.select("[href*='ask/meeting.schedule']")
 
 
 async def test_switch_on_continues_in_the_browser(web_coordinator: WebClient) -> None:
     refusal = await web_coordinator.get("/harmattan/ask/meeting.schedule?about=Budget")
     form = await web_coordinator.click("Switch on", refusal)
-    assert 'value="Budget"' in form.html_without_icons
+    assert "Budget" in form.dom.field_values
 
 
 async def test_api_reads_a_module_that_is_off_and_refuses_new_work(site: Site) -> None:

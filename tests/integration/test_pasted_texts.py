@@ -238,7 +238,8 @@ async def test_page_shows_the_lines_of_a_note(site: Site) -> None:
     ana = await create_web_group(site)
     await ana.send('/action "Draft"')
     await ana.send('/action note A-1 "One\nTwo"')
-    assert "One<br>" in (await (await sign_in_as(site, "ana")).get("/harmattan/A-1")).text
+    page = await (await sign_in_as(site, "ana")).get("/harmattan/A-1")
+    assert "One " in page.dom.get("main :has(> br)").text
 
 
 async def test_error_names_the_option_that_is_too_long(world: World) -> None:

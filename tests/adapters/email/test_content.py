@@ -11,7 +11,7 @@ import pytest
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.browser import Browser, list_accessibility_violations
 from tests.support.web.screen_size import check_screen_size
-from tests.support.web.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_html, get_email_link, get_email_text, parse_email_html
 
 
 @pytest.fixture(autouse=True)
@@ -28,14 +28,8 @@ async def receive_email(site: Site, *lines: str) -> EmailMessage:
     return site.mail_server.take_emails()[-1]
 
 
-def get_html(email: EmailMessage) -> str:
-    body = email.get_body(("html",))
-    assert body is not None
-    return str(body.get_content())
-
-
 def get_answer_links(email: EmailMessage) -> dict[str, str]:
-    return {label: url for url, label in re.findall(r'href="([^"]+\?choice=[^"]+)"[^>]*>([^<]+)', get_html(email))}
+    return {link.text: link["href"] for link in parse_email_html(email).select("a[href*='?choice=']")}
 
 
 @pytest.mark.parametrize(
@@ -71,7 +65,7 @@ async def test_answer_link_preselects_but_never_votes(site: Site, options: str, 
 async def test_secret_vote_is_never_part_of_a_link(site: Site) -> None:
     email = await receive_email(site, '/poll open "Tea?" closes:"in 5 days" votes:secret')
     assert not get_answer_links(email)
-    assert "Read and vote" in get_html(email)
+    assert "Read and vote" in parse_email_html(email).text
 
 
 async def test_subject_names_the_most_urgent_item(site: Site) -> None:
@@ -101,19 +95,21 @@ async def test_vote_result_and_digest_read_well_on_a_phone(site: Site, browser: 
     await site.world.advance(days=6)
     digest = site.mail_server.take_emails()[-1]
     if language == "en":
-        assert f'href="{site.url}/account"' in get_html(vote)
+        assert f"{site.url}/account" in parse_email_html(vote).hrefs
         assert "sign-in link" in (await site.make_client().get("/account")).visible_text
         assert "6 of 8 voted." in get_email_text(result)
-        assert "pilot budget" not in get_html(digest), "it is another member's task"
-        assert "2 yes and 1 no" in get_html(result)
+        assert "pilot budget" not in get_email_html(digest) + parse_email_html(digest).text, (
+            "it is another member's task"
+        )
+        assert "2 yes and 1 no" in parse_email_html(result).text
         assert re.search("Government +2 +1 ", get_email_text(result))
-    assert (get_html(result).count("●"), get_html(result).count("○")) == (6, 2)
+    assert (parse_email_html(result).text.count("●"), parse_email_html(result).text.count("○")) == (6, 2)
 
     schemes: tuple[Literal["light", "dark"], ...] = ("light", "dark")
     async with browser.open_page(width=320) as page:
         for email in (vote, result, digest):
-            assert not re.search("<img|<svg", get_html(email))
-            await page.set_content(get_html(email))
+            assert not parse_email_html(email).select("img, svg")
+            await page.set_content(get_email_html(email))
             assert await page.evaluate("document.documentElement.scrollWidth") == 320
             for scheme in schemes:
                 await page.emulate_media(color_scheme=scheme)
@@ -130,7 +126,11 @@ async def test_long_proposal_has_an_excerpt_without_answers_and_a_short_subject(
     text = "We publish.\n\n" + "More words. " * 200
     email = await receive_email(site, f'/poll open "{"Adopt it? " * 12}" text:"{text}" closes:"in 5 days"')
     assert re.fullmatch(r"Vote by Tue 8 Dec: Adopt.{50,55}…", email["Subject"])
-    assert [get_html(email).count(words) for words in ("We publish.", "More words", "Read all")] == [1, 0, 1]
+    assert [parse_email_html(email).text.count(words) for words in ("We publish.", "More words", "Read all")] == [
+        1,
+        0,
+        1,
+    ]
     assert not get_answer_links(email)
 
 
@@ -168,5 +168,5 @@ async def test_emails_and_invitation_keep_their_budgets(site: Site, browser: Bro
         assert weekly["Subject"] == "Confirm your vote by Tue 22 Dec: Adopt the data-sharing policy?"
         await page.goto("about:blank")  # The site forbids inline styles.
         for email, words, controls in ((draft, 71, 4), (confirm, 95, 4), (weekly, 128, 7), (receipt, 54, 1)):
-            await page.set_content(get_html(email))
+            await page.set_content(get_email_html(email))
             await check_screen_size(page, words, controls)

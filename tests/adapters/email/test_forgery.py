@@ -6,7 +6,6 @@ email gives only limited access.
 
 from __future__ import annotations
 
-import re
 from collections.abc import AsyncIterator
 from email.message import EmailMessage
 from pathlib import Path
@@ -107,9 +106,7 @@ async def test_invitation_leaked_to_the_list_is_revoked(mailbox: ReplyMailbox) -
 
 def forge_click(page: WebPage, path: str) -> dict[str, str]:
     """Return the form data of a forged button click on this page."""
-    match = re.search(r'name="once" value="([^"]+)"', page.text)
-    assert match
-    return {"once": match[1], "press": encode_payload(path, (("group", "1"), ("confirmed", "yes")))}
+    return {"once": page.form_token, "press": encode_payload(path, (("group", "1"), ("confirmed", "yes")))}
 
 
 async def test_link_gives_access_only_to_its_poll(site: Site) -> None:

@@ -7,7 +7,8 @@ import pytest
 from adapters.common.html.markdown import render_markdown
 from commands.integrations.email_replies.views import disable_links, make_text_excerpt
 from tests.support.scenarios.web_members import add_web_member, create_web_group
-from tests.support.web.site import Site
+from tests.support.web.dom import parse_html
+from tests.support.web.site import Site, parse_email_html
 
 
 async def test_background_is_markdown_but_options_are_not(site: Site) -> None:
@@ -16,12 +17,13 @@ async def test_background_is_markdown_but_options_are_not(site: Site) -> None:
     text = "## Plan\n- Run **three** pilots.\n\nRead [the plan](https://docs.example.org/plan)."
     await ana.send(f'/poll open "Which?" text:"{text}" options:"*One*, Two" binding:yes closes:"in 3 hours"')
     await site.world.advance(minutes=5)
-    body = site.mail_server.take_emails()[-1].get_body(("html",))
-    assert body is not None
-    for html in (body.get_content(), (await site.make_client().get("/harmattan/P-1")).text):
-        for expected in (">Plan</h2>", "<li>Run <strong>three</strong>", ">the plan</a>", ">(docs.example.org)<"):
-            assert expected in html
-        assert "<em>" not in html
+    email = parse_email_html(site.mail_server.take_emails()[-1])
+    for dom in (email, (await site.make_client().get("/harmattan/P-1")).dom):
+        assert dom.select("h2", text="Plan")
+        assert dom.select("li strong", text="three")
+        assert dom.select("a", text="the plan")
+        assert "the plan (docs.example.org)." in dom.text
+        assert not dom.select("em")
 
 
 @pytest.mark.parametrize("rest", ["Run **three field pilots** soon.", "## Plan\n\nRun three pilots."])
@@ -33,5 +35,5 @@ def test_excerpt_ends_after_a_whole_paragraph(rest: str) -> None:
     "text", ["[a](https://example.org)", r"https\:\/\/example.org", "[a [b]](<https&#58;//example.org>)"]
 )
 def test_markdown_cannot_restore_a_disabled_link(text: str) -> None:
-    assert "<a " in render_markdown(text)
-    assert "<a " not in render_markdown(disable_links(text))
+    assert parse_html(render_markdown(text)).select("a")
+    assert not parse_html(render_markdown(disable_links(text))).select("a")

@@ -12,15 +12,13 @@ from adapters.email.gateway import MAX_SUBJECT_LENGTH
 from tests.support.scenarios.invitations import collect_emails
 from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group, open_emailed_poll
 from tests.support.scenarios.web_sessions import submit_command
-from tests.support.web.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_link, get_email_text, parse_email_html
 
 pytestmark = pytest.mark.small
 
 
 def list_elements(email: EmailMessage, tag: str) -> list[str]:
-    html = email.get_body(("html",))
-    assert html is not None
-    return [re.sub("<.*?>", "", inner) for inner in re.findall(rf"<{tag}\b.*?>(.*?)</{tag}>", html.get_content())]
+    return parse_email_html(email).list_texts(tag)
 
 
 async def test_digest_names_the_proposal_and_gives_each_date_a_paragraph(site: Site) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 from yarl import URL
@@ -15,7 +14,7 @@ MATRIX_FILE = Path(__file__).with_name("access_matrix.txt")
 
 
 async def read_form_token(client: WebClient, url: str) -> str:
-    return str(re.findall(r'name="once" value="([^"]+)"', (await client.get(url)).text)[0])
+    return (await client.get(url)).form_token
 
 
 def get_session_token(client: WebClient) -> str:

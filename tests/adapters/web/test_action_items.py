@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from playwright.async_api import expect
 
@@ -32,7 +30,7 @@ async def amina(site: Site) -> WebClient:
 
 
 def list_ids(page: WebPage) -> list[str]:
-    return re.findall(r'<a class="title" href="/[^/]+/(A-\d+)"', page.text)
+    return [url.rpartition("/")[2] for url in page.dom.list_attributes("a.title[href*='/A-']", "href")]
 
 
 async def test_list_shows_overdue_items_first(amina: WebClient) -> None:
@@ -71,7 +69,7 @@ async def test_new_item_does_not_shift_the_next_page(site: Site, amina: WebClien
 
 async def test_change_returns_to_the_list_and_can_be_undone(amina: WebClient) -> None:
     page = await amina.get("/harmattan/actions?sort=id")
-    assert page.text.count('class="done-box"') == 1, "only for her own item"
+    assert len(page.dom.select(".done-box")) == 1, "only for her own item"
     page = await amina.click("Mark as done", page)
     assert "/harmattan/actions?sort=id&keep=2&flash=" in page.url
     assert list_ids(await amina.get("/harmattan/actions?sort=id")) == ["A-1", "A-3"]
@@ -96,9 +94,9 @@ async def test_warning_is_shown_once_above_the_page(site: Site, amina: WebClient
     await site.world.get_actor("ana").send('/member import "Zawadi Mushi, civil society"')
     form = await amina.get("/harmattan/ask/action.add")
     page = await amina.click("Add action item", form, **{"f-text": "Print the handouts", "f-who": "Zawadi Mushi"})
-    assert re.search(r'id="warnings".*Zawadi Mushi', page.text)
+    assert "Zawadi Mushi" in page.dom.get("#warnings").text
     assert "Zawadi" not in page.toast
-    assert 'id="warnings"' not in (await amina.get(page.url)).text
+    assert not (await amina.get(page.url)).dom.select("#warnings")
 
 
 async def test_next_field_cannot_redirect_to_another_site(amina: WebClient) -> None:
@@ -110,8 +108,9 @@ async def test_next_field_cannot_redirect_to_another_site(amina: WebClient) -> N
 async def test_public_gets_no_buttons_and_no_stakeholder_groups(site: Site) -> None:
     page = await site.make_client().get("/harmattan/actions")
     assert list_ids(page) == ["A-2", "A-1", "A-3"]
-    assert 'name="press"' not in page.text
-    assert set(re.findall(r'class="avatar (s\d+)', page.text)) == {"s0"}
+    assert not page.dom.select("[name=press]")
+    assert page.dom.select(".avatar.s0")
+    assert not page.dom.select(".avatar:not(.s0)")
 
 
 async def test_group_without_slug_is_served_by_id_to_members_only(site: Site, amina: WebClient) -> None:
@@ -125,7 +124,7 @@ async def test_group_without_slug_is_served_by_id_to_members_only(site: Site, am
 async def test_visitor_can_select_a_language(site: Site) -> None:
     visitor = site.make_client()
     await visitor.post("/language", {"language": "ar", "next": "/harmattan/actions"})
-    assert '<html lang="ar" dir="rtl">' in (await visitor.get("/harmattan/actions")).text
+    assert (await visitor.get("/harmattan/actions")).dom.select("html[lang=ar][dir=rtl]")
 
 
 async def test_progress_notes_are_escaped_and_hidden_from_visitors(site: Site, amina: WebClient) -> None:
@@ -133,7 +132,7 @@ async def test_progress_notes_are_escaped_and_hidden_from_visitors(site: Site, a
     await ana.send('/action note A-1 "Asked <b>twice</b>"')
     await ana.send("/action assign A-1 nobody")
     page = await amina.get("/harmattan/A-1")
-    assert "Asked &lt;b&gt;twice" in page.text
+    assert "Asked <b>twice" in page.visible_text
     assert "Assign to me" in page.visible_text
     public = await site.make_client().get("/harmattan/A-1")
     assert "Unassigned" in public.visible_text

@@ -30,9 +30,9 @@ async def test_email_opens_the_page_which_keeps_too_long_an_answer(site: Site, a
     page = await client.get(get_email_link(email))
     assert "Nothing to add" in page.visible_text
     form = await client.click("Post answer", page, expect="any", **{"f-text": "x" * 2001})
-    assert "x" * 2001 + "</textarea>" in form.text
+    assert "x" * 2001 in form.dom.field_values
     await client.click("Post answer", form, **{"f-text": "<b>Maps</b>"})
-    assert "&lt;b&gt;Maps" in (await amina.get(PAGE)).text
+    assert "<b>Maps" in (await amina.get(PAGE)).visible_text
 
 
 @pytest.mark.parametrize("days", [0, 8])
@@ -43,7 +43,7 @@ async def test_answer_becomes_a_task_and_can_be_deleted_after_its_author_left(
     await site.world.advance(days=days)
     ana = await sign_in_as(site, "ana")
     form = await ana.click("Add action item", await ana.get(PAGE))
-    assert re.search('name="f-text"[^<]*Draw the maps', form.text)
+    assert "Draw the maps" in form.dom.get("[name=f-text]").value
     assert "will be public" in form.visible_text
     await ana.click("Add action item", form)
     task = (await site.world.get_actor("ana").send("/action show A-1")).text
@@ -52,7 +52,7 @@ async def test_answer_becomes_a_task_and_can_be_deleted_after_its_author_left(
 
     await site.world.get_actor("ana").send('/member remove "Amina Diallo" reason:Spam confirmed:yes')
     await ana.click("Delete answer", await ana.click("Delete", await ana.get(PAGE)))
-    assert "Draw the maps" not in (await ana.get(PAGE)).text
+    assert "Draw the maps" not in (await ana.get(PAGE)).all_text
 
 
 async def test_only_members_read_answers(site: Site, amina: WebClient) -> None:

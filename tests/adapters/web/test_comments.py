@@ -16,13 +16,13 @@ async def post_guest_comment(site: Site, text: str, address: str = "zoe@example.
     visitor, phone = site.make_client(), site.make_client()
     form = await visitor.get(f"/harmattan/{poll}")
     labels = ("Your name", "Your email address", "Organisation", "Your comment")
-    assert all(f">{label}</label>" in form.text for label in labels)
+    assert set(labels) <= set(form.dom.list_texts("label"))
     fields = {"f-text": text, "f-organisation": "Harbour Co-op"}
     submitted = await visitor.click(
         "Submit comment", form, **fields, **{"f-own_name": "Zoe Adler", "f-own_mail": address}
     )
     assert f"To post your submission, open the link we have sent to {address}." in submitted.visible_text
-    assert "<form" not in submitted.text, "nothing asks for an address or a code"
+    assert not submitted.dom.select("form"), "nothing asks for an address or a code"
     (email,) = site.mail_server.take_emails()
     assert "Use this link to review and post your submission." in get_email_text(email)
     assert "This request relates to the group “Harmattan" in " ".join(get_email_text(email).split())
@@ -80,7 +80,7 @@ async def test_guest_is_emailed_the_response_and_can_resolve_it(site: Site) -> N
     await post_guest_comment(site, XSS_COMMENT)
     page = await site.make_client().get("/harmattan/P-1/comments")
     assert re.search(rf"Zoe Adler guest Harbour Co-op unverified · .* O-1 {re.escape(XSS_COMMENT)}", page.visible_text)
-    assert '<span class="badge ">guest</span>' in page.text
+    assert page.dom.select(".badge", text="guest")
     assert "zoe@example.org" not in page.text
     await site.world.advance(days=6)
     await ana.send('/objection respond O-1 "Section 2 names them now." changes')  # Also after the close.
@@ -98,4 +98,4 @@ async def test_private_poll_is_hidden_from_guest_comment_form(site: Site) -> Non
     await publish_group(ana)
     for query in ("", "?poll=P-1", "?poll=P-1&kind=comment", "?kind=comment"):
         form = await site.make_client().get(f"/harmattan/ask/objection.raise{query}")
-        assert "Written for the group" not in form.text, query
+        assert "Written for the group" not in form.all_text, query

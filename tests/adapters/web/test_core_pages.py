@@ -26,5 +26,6 @@ async def test_every_link_within_the_group_works(site: Site) -> None:
         # **New** offers a meeting while the module is off, and its page says how to switch that on.
         assert page.status == (409 if path == "/harmattan/ask/meeting.schedule" else 200), path
         # Reports link to every earlier period.
-        paths += sorted({*re.findall(r'href="(/harmattan[/.][A-Za-z][^"?#]*)"', page.text)} - {*paths})
+        links = {url for url in page.dom.hrefs if re.fullmatch(r"/harmattan[/.][A-Za-z][^?#]*", url)}
+        paths += sorted(links - {*paths})
     assert {"/harmattan/P-2", "/harmattan/A-1", "/harmattan/settings/modules", "/harmattan.csv"} <= {*paths}

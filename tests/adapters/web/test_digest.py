@@ -28,7 +28,7 @@ async def amina(site: Site) -> WebClient:
 async def test_only_members_can_read_the_page(site: Site, amina: WebClient) -> None:
     page = await amina.get("/harmattan/digest")
     assert "Adopt the <b>draft</b>?" in page.visible_text
-    assert page.text.count('class="seat yes"') == 2
+    assert len(page.dom.select(".seat.yes")) == 2
     assert (await site.make_client().get("/harmattan/digest")).status == 404
     assert (await amina.get("/harmattan/digest?issue=1")).status == 404
 
@@ -39,7 +39,8 @@ async def test_earlier_issue_shows_only_its_own_results(site: Site, amina: WebCl
     await site.world.get_actor("ana").send('/poll "Later?" closes:tomorrow')
     await site.world.advance(days=7)
     first = await amina.get("/harmattan/digest?issue=1")
-    assert re.findall(r'digest\?issue=(\d)"[^>]*><span', first.text) == ["2", "1"]
+    issues = first.dom.list_attributes("a[href*='digest?issue=']:has(> span)", "href")
+    assert [url.rpartition("=")[2] for url in issues] == ["2", "1"]
     assert [title in first.visible_text for title in ("Adopt", "Later?", "Book the room")] == [True, False, False]
 
 

@@ -66,7 +66,7 @@ async def test_reply_arrives_by_email_and_is_answered_from_its_link(site: Site, 
 
 async def test_public_reads_replies_but_never_a_deleted_comment(site: Site, amina: WebClient) -> None:
     ana, ben = site.world.get_actors("ana", "ben")
-    assert "Who &lt;b&gt;pays" in (await amina.get("/harmattan/P-1")).text
+    assert "Who <b>pays" in (await amina.get("/harmattan/P-1")).visible_text
     await ana.send('/comment reply O-1 "The fund does."')
     await ben.send("/comment delete O-1")
     public = site.make_client()
@@ -80,7 +80,8 @@ async def test_public_reads_replies_but_never_a_deleted_comment(site: Site, amin
 async def test_menu_says_why_a_comment_can_no_longer_be_edited(site: Site, amina: WebClient) -> None:
     await amina.click("Comment", await amina.get("/harmattan/P-1"), **{"f-text": "And when?"})
     await site.world.get_actor("ana").send('/poll cancel P-1 "No money." confirmed:yes')
-    assert (await amina.get("/harmattan/P-1")).text.count('aria-disabled="true">Edit') == 1
+    disabled = (await amina.get("/harmattan/P-1")).dom.list_texts("[aria-disabled=true]")
+    assert sum(label.startswith("Edit") for label in disabled) == 1
 
 
 async def test_refused_comment_keeps_its_text(site: Site, amina: WebClient) -> None:
@@ -88,4 +89,7 @@ async def test_refused_comment_keeps_its_text(site: Site, amina: WebClient) -> N
     too_long = "word " * 500 + "end"
     assert too_long in (await amina.click("Comment", page, expect="refusal", **{"f-text": too_long})).text
     await site.world.get_actor("ben").send("/comment delete O-1")
-    assert "My long reply" in (await amina.click("Reply", page, expect="refusal", **{"f-text": "My long reply"})).text
+    assert (
+        "My long reply"
+        in (await amina.click("Reply", page, expect="refusal", **{"f-text": "My long reply"})).visible_text
+    )

@@ -38,8 +38,7 @@ async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> 
         page = await visitor.get(get_email_link(nomination_emails[address]))
         form = await visitor.click("Nominate yourself", page)
         home = await visitor.get("/harmattan")
-        link = '<a class="title" href="/harmattan/P-2" dir="auto">Who leads in 2028?</a>'
-        assert home.text.count(link) == 1
+        assert home.dom.list_texts("a.title[href='/harmattan/P-2']") == ["Who leads in 2028?"]
         assert (
             "You are now a candidate"
             in (await visitor.click("Nominate yourself", form, **{"f-statement": "For members only."})).visible_text

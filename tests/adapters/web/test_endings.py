@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from html import unescape
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -47,8 +46,8 @@ NOT_APPLICABLE = {
 def classify_ending(page: WebPage) -> str:
     if page.toast and page.status == 200:
         return "toast" if len(page.toast.split()) <= 5 or "will be reminded" in page.toast else "long toast"
-    if 'id="sheet"' in page.text and page.status < 500:
-        return "secret" if page.status == 200 and "data-copied-text" in page.text else "sheet"
+    if page.dom.select("#sheet") and page.status < 500:
+        return "secret" if page.status == 200 and page.dom.select("[data-copied-text]") else "sheet"
     return "farewell" if page.status == 200 else "failure"
 
 
@@ -57,7 +56,7 @@ async def submit_line(client: WebClient, token: str, line: str) -> WebPage:
     parsed = parse_line(line)
     fields = {f"f-{name}": value for name, value in parsed.raw_arguments.items()}
     page = await client.post("/do", {"once": token, "path": parsed.signature.path, **fields}, expect="any")
-    for payload in map(unescape, re.findall('name="press" value="(.*?)"', page.text)):
+    for payload in page.dom.list_attributes("[name=press]", "value"):
         if decode_payload(payload)[0] == CONTINUE_DRAFT_PATH:
             assert classify_ending(page) == "sheet"
             return await client.post("/do", {"once": token, "press": payload}, expect="any")
@@ -130,7 +129,7 @@ async def test_member_to_erase_is_chosen_from_those_without_an_account(site: Sit
     await ana.send('/privacy anonymise "Luz Rojas" confirmed:yes')
     client = await sign_in_as(site, "ana")
     form = await client.click("Erase member data", await client.get("/harmattan/settings"))
-    assert re.findall(r'value="(#\d+)"', form.text) == ["#2"]
+    assert form.dom.list_attributes("[value^='#']", "value") == ["#2"]
     confirmation = await client.click("Erase data", form, expect="any", **{"f-member": "#2"})
     assert (await client.click("Erase data", confirmation)).toast
     assert "Kofi" not in (await client.get("/harmattan/members")).text

@@ -5,8 +5,6 @@ from __future__ import annotations
 import csv
 import io
 import json
-import re
-from html import unescape
 
 import pytest
 
@@ -32,8 +30,8 @@ async def read_rows(client: WebClient, url: str) -> list[dict[str, str]]:
 async def download_csv(client: WebClient, path: str) -> list[dict[str, str]]:
     """Open a list, and download the file behind its Export CSV button."""
     page = await client.get(f"/harmattan/{path}")
-    (url,) = re.findall(r'href="([^"]+)">Export CSV', page.text)
-    return await read_rows(client, unescape(url))
+    (link,) = page.dom.select("a", text="Export CSV")
+    return await read_rows(client, link["href"])
 
 
 async def test_action_items_keep_the_filter_and_name_assignees_and_due_dates(site: Site, amina: WebClient) -> None:
@@ -65,7 +63,7 @@ async def test_only_members_can_export_members(site: Site, amina: WebClient) -> 
 async def test_turns_include_those_that_the_page_no_longer_shows(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/rotation create facilitator "every day" confirmed:yes')
     await site.world.advance(days=12)
-    assert 'T-1"' not in (await amina.get("/harmattan/rotation")).text
+    assert not (await amina.get("/harmattan/rotation")).dom.select("[href$='/T-1']")
     rows = await download_csv(amina, "rotation")
     assert (rows[0]["id"], rows[0]["state"]) == ("T-1", "ended")
     assert rows[0]["holders"]

@@ -24,6 +24,7 @@ from bot.settings import Settings
 from bot.system import VirtualClock
 from tests.support.harness import START, TIMEOUT_SECONDS
 from tests.support.scenarios.web_members import add_web_member, create_web_group, open_emailed_poll
+from tests.support.web.dom import parse_html
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site, get_email_link, open_site
 
@@ -265,7 +266,7 @@ async def test_200_people_on_one_network_can_join(site: Site) -> None:
         async with visitor.http.post(f"{site.url}{action}", data={**form_data, **fields}) as response:
             assert response.status == 200
             html = await response.text()
-    assert "It may take a few minutes to arrive." in html
+    assert "It may take a few minutes to arrive." in parse_html(html).text
     await site.run_pending()
     letters = {str(email["To"]): email for email in site.mail_server.take_emails()}
     assert len(letters) == 200

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import re
-from html import unescape
-
 import pytest
 from sqlalchemy import Engine, event
 
 from adapters.common.links.group_creation import make_create_first_group_url
 from bot.domain.schemas import PAGE_SIZE
+from bot.framework.payloads import decode_payload
 from tests.support.scenarios.email_group import GROUP_PATH, EmailGroup, submit_web_form
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.scenarios.web_sessions import sign_in
@@ -38,7 +36,7 @@ async def amina(site: Site) -> WebClient:
 
 
 def list_member_names(page: WebPage) -> list[str]:
-    return re.findall(r'<a class="title" href="[^"]*/members/\d+">.*?<bdi>(.*?)</bdi>', page.text)
+    return page.dom.list_texts("a.title[href*='/members/'] bdi")
 
 
 async def test_only_members_can_read_members_and_settings(site: Site, amina: WebClient) -> None:
@@ -54,16 +52,17 @@ async def test_only_members_can_read_members_and_settings(site: Site, amina: Web
 
 async def test_only_coordinators_see_channels_and_can_change_settings(site: Site, amina: WebClient) -> None:
     for path in MEMBER_PATHS[3:-1]:
-        commands = re.findall(r'name="press" value="\d+~([\w.]+)', (await amina.get(f"/harmattan{path}")).text)
-        assert set(commands) <= {"charter.propose", "digest.subscribe", "group.show", "help", "subgroup.list"}, path
+        payloads = (await amina.get(f"/harmattan{path}")).dom.list_attributes("[name=press]", "value")
+        commands = {decode_payload(payload)[0] for payload in payloads}
+        assert commands <= {"charter propose", "digest subscribe", "group show", "help", "subgroup list"}, path
     assert "Only coordinators can view" in (await amina.get("/harmattan/settings/channels")).visible_text
 
     await site.world.get_actor("ana").send('/member role "Amina Diallo" coordinator')
     page = await amina.get("/harmattan/settings/joining")
     assert page.visible_text.count("one person could join several times") == 1
-    everybody = re.findall(r'type="radio" name="press" value="([^"]+)"', page.text)[2]
-    await amina.click("Save", page, press=unescape(everybody))
-    assert f'value="{everybody}" checked' in (await amina.get("/harmattan/settings/joining")).text
+    everybody = page.dom.select("[type=radio][name=press]")[2].value
+    await amina.click("Save", page, press=everybody)
+    assert everybody in (await amina.get("/harmattan/settings/joining")).dom.selected_values
     assert "Add a mailing list" in (await amina.get("/harmattan/settings/channels")).visible_text
 
 
@@ -75,14 +74,14 @@ async def test_overview_offers_pending_items_to_members_only(site: Site, amina: 
     assert "Book the room" in page.visible_text.partition("Needs you")[2]
     assert "<b>Monday" not in page.text
     assert "Monday" in public.visible_text
-    assert 'class="seat' not in public.text, "a poll without votes has no marks"
+    assert not public.dom.select(".seats, .seat"), "a poll without votes has no marks"
     assert "Needs you" not in public.visible_text
-    assert 'name="press"' not in public.text
+    assert not public.dom.select("[name=press]")
 
     page = await amina.click("Mark as done", page)
     assert "/harmattan?flash=" in page.url
     assert "Book the room" not in page.visible_text
-    assert 'href="/harmattan/P-1"' in (await amina.get("/inbox")).text
+    assert "/harmattan/P-1" in (await amina.get("/inbox")).dom.hrefs
 
 
 async def test_members_are_filtered(amina: WebClient) -> None:
@@ -100,18 +99,18 @@ async def test_members_are_filtered(amina: WebClient) -> None:
 
 async def test_observer_cannot_read_statements_of_interest(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/disclose "Employed by the regulator"')
-    assert "Employed by the regulator" in (await amina.get("/harmattan/members/1")).text
+    assert "Employed by the regulator" in (await amina.get("/harmattan/members/1")).visible_text
     await site.world.get_actor("ana").send('/member role "Amina Diallo" observer')
-    assert "Employed by the regulator" not in (await amina.get("/harmattan/members/1")).text
+    assert "Employed by the regulator" not in (await amina.get("/harmattan/members/1")).all_text
 
 
 async def test_only_coordinators_see_the_address_of_an_invitation(site: Site, email_group: EmailGroup) -> None:
     luz = await sign_in(site, email_group.invitations["luz"])
     await luz.click("Agree", await luz.get(email_group.invitations["luz"]))
-    link = re.search(r'href="([^"]+)"><span[^\n]*Femi', (await luz.get(f"{GROUP_PATH}/members")).text)
-    assert link is not None
-    assert "femi@example.org" in (await email_group.hana.get(link[1])).text
-    assert "femi@example.org" not in (await luz.get(link[1])).text
+    members = await luz.get(f"{GROUP_PATH}/members")
+    (url,) = (link["href"] for link in members.dom.select("a.title") if "Femi" in link.text)
+    assert "femi@example.org" in (await email_group.hana.get(url)).visible_text
+    assert "femi@example.org" not in (await luz.get(url)).text
 
 
 async def test_statement_count_does_not_grow_with_members(site: Site, amina: WebClient) -> None:
@@ -142,10 +141,10 @@ async def test_rotation_shows_turns_and_keeps_reasons_private(site: Site, amina:
     await site.world.get_actor("ana").send('/rotation create facilitator "every monday" confirmed:yes')
     await site.world.get_actor("ana").send('/rotation assign T-2 nobody "Ana is in hospital"')
     page = await amina.get("/harmattan/rotation")
-    assert re.search(r'<tr class="s3">.*?class="turn planned"[^>]*><bdi>Amina', page.text, re.DOTALL)
-    assert "Ana is in hospital" in (await amina.get("/harmattan/T-2")).text
+    assert "Amina" in page.dom.get("tr.s3 .turn.planned").text
+    assert "Ana is in hospital" in (await amina.get("/harmattan/T-2")).visible_text
     public = await site.make_client().get("/harmattan/T-2")
-    assert (public.status, "hospital" in public.text, 'name="press"' in public.text) == (200, False, False)
+    assert (public.status, "hospital" in public.text, public.dom.select("[name=press]")) == (200, False, [])
     assert "Rejoin rotation" in (await amina.click("Opt out of rotation", page)).visible_text
 
 
@@ -162,7 +161,7 @@ async def test_account_lists_and_revokes_tokens(amina: WebClient) -> None:
 async def test_person_is_selected_from_a_menu(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send('/member role "Amina Diallo" coordinator')
     form = await amina.get("/harmattan/ask/member.role")
-    assert re.search(r'<select id="f-who"[^>]*><option value=""></option>\s*<option value="Amina Diallo">', form.text)
+    assert form.dom.list_attributes("select#f-who option", "value")[:2] == ["", "Amina Diallo"]
     page = await submit_web_form(
         amina, "Save", await amina.get("/harmattan/ask/member.away"), who="ana", until="tomorrow"
     )

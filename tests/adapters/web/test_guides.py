@@ -16,6 +16,7 @@ from adapters.web.views.guides import DOCS_DIR, get_table_of_contents, index_fil
 from tests.support.scenarios.email_updates import EmailUpdatesGroup
 from tests.support.scenarios.web_sessions import request_link, sign_in
 from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.web.dom import Element, parse_html
 from tests.support.web.site import Site
 
 
@@ -26,15 +27,15 @@ def test_the_server_shows_every_file_that_the_wheel_takes_from_docs() -> None:
 
 async def test_all_guides_are_reachable_and_links_resolve(site: Site) -> None:
     visitor = site.make_client()
-    queue, pages = [(await visitor.click("Guides", await visitor.get("/"))).url], dict[str, str]()
+    queue, pages = [(await visitor.click("Guides", await visitor.get("/"))).url], dict[str, Element]()
     anchors = set[tuple[str, str]]()
     while queue:
         if (address := queue.pop()) in pages:
             continue
         async with visitor.http.get(address, allow_redirects=False) as response:
             assert response.status == 200, address
-            pages[address] = await response.text() if response.content_type == "text/html" else ""
-        for link in re.findall(r'(?:href|src|srcset)="([^"]+)"', pages[address].partition("<footer")[0]):
+            page = pages[address] = parse_html(await response.text() if response.content_type == "text/html" else "")
+        for link in (*page.hrefs, *page.list_attributes("[src]", "src"), *page.list_attributes("source", "srcset")):
             target, fragment = urldefrag(urljoin(address, link))
             if target.startswith(f"{site.url}/help/"):
                 queue.append(target)
@@ -45,7 +46,9 @@ async def test_all_guides_are_reachable_and_links_resolve(site: Site) -> None:
         for path in (DOCS_DIR / kind).glob("*.md")
     } <= set(pages)
     assert [
-        (target, fragment) for target, fragment in anchors if fragment and f'id="{fragment}"' not in pages[target]
+        (target, fragment)
+        for target, fragment in anchors
+        if fragment and not pages[target].select(f"[id='{fragment}']")
     ] == []
     for invalid in ("/help", "/help/nothing", "/help/commands.py", "/help/..%2fpyproject.toml"):
         assert (await visitor.get(invalid)).url == f"{site.url}/help/"
@@ -84,13 +87,13 @@ async def test_every_browser_path_in_the_guides_works(site: Site) -> None:
             page = await visitor.get("/coastal-data-wg/P-2")
         clicks, *form_steps = re.split(r"\. (?:Under|Choose) ", re.sub(r"\(or .+?\)", "", named))
         for label in re.findall(r"\*\*(.+?)\*\*", clicks):
-            if re.search(rf"<summary>\s*(?:<span[^>]*>)?{re.escape(label)}\s*<", page.html_without_icons):
+            if page.dom.select("summary, summary > span", text=label):
                 continue  # A folded section is already on the page.
-            if re.search(rf"popovertarget=[^>]*>\s*{re.escape(label)}\s*</button>", page.html_without_icons):
+            if page.dom.select("button[popovertarget]", text=label):
                 continue  # A menu's entries are already on the page.
             # A member's own name is also in the sidebar, where it leads to their account.
-            row = re.search(rf'<a class="title" href="([^"]+/members/\d+)">.*>{re.escape(label)}<', page.text)
-            page = await visitor.get(row[1]) if row else await visitor.click(label, page)
+            rows = [row for row in page.dom.select("a.title[href*='/members/']") if row.select("bdi", text=label)]
+            page = await visitor.get(rows[0]["href"]) if rows else await visitor.click(label, page)
             assert page.status == 200, (instruction, page.visible_text)
         for label in re.findall(r"\*\*(.+?)\*\*", " ".join(form_steps)):
             assert label in page.visible_text, instruction
@@ -103,17 +106,17 @@ async def test_sidebar_follows_the_index_and_marks_the_current_guide(site: Site)
     assert {API_GUIDE_URL_PATH, HANDOVER_GUIDE_URL_PATH, SERVER_SETUP_GUIDE_URL_PATH} <= set(paths)
     assert set(contents) <= set(re.findall(r"(?m)^#+ (.+)", (DOCS_DIR / "README.md").read_text("utf-8")))
     page = await site.make_client().get(SERVER_SETUP_GUIDE_URL_PATH)
-    assert re.findall(r'href="([^"]+)" aria-current', page.text) == [SERVER_SETUP_GUIDE_URL_PATH]
+    assert page.dom.list_attributes("[aria-current]", "href") == [SERVER_SETUP_GUIDE_URL_PATH]
 
 
 async def test_search_finds_sections_and_escapes_the_query(site: Site) -> None:
     visitor = site.make_client()
     page = await visitor.get("/help/search?q=DOCKER+handover.html")
-    assert f'class="title" href="{HANDOVER_GUIDE_URL_PATH}#' in page.text
-    assert "<b>handover.html</b>" in page.text
+    assert page.dom.select(f"a.title[href^='{HANDOVER_GUIDE_URL_PATH}#']")
+    assert page.dom.select("b", text="handover.html")
     page = await visitor.get("/help/search?q=%22%3E%3Cscript%3E(")
     assert "No guide matches your search" in page.visible_text
-    assert "<script" not in page.text.partition("</head>")[2]
+    assert not page.dom.select("body script")
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-from html import unescape
 
 import pytest
 from icalendar import Calendar
@@ -42,7 +41,8 @@ async def adopt_proposal(site: Site, question: str, settings: str = "") -> None:
 
 async def read_uncached(site: Site, path: str) -> str:
     """Return the HTML that the public gets now. The site's cache does not follow the virtual clock."""
-    return (await fetch_public_page(PublicPages(site.world.app.engine, "https://example.org"), path)).text
+    response = await fetch_public_page(PublicPages(site.world.app.engine, "https://example.org"), path)
+    return response.all_text
 
 
 async def test_empty_group_has_every_page(site: Site, amina: WebClient) -> None:
@@ -70,8 +70,8 @@ async def test_decision_page_shows_its_poll_and_is_cited_by_its_own_id(site: Sit
             page = await client.get(f"/harmattan/{path}")
             for text in ("Publish <b>maps</b>?", "Too <i>soon</i>", "Open action items", "Put them online"):
                 assert text in page.visible_text
-            assert re.search(rf'citation_public_url" content="[^"]+/{path[:3]}"', page.text)
-            assert ("Add minority view" in page.text) is (client is amina)
+            assert page.dom.get("meta[name=citation_public_url]")["content"].endswith(f"/{path[:3]}")
+            assert ("Add minority view" in page.all_text) is (client is amina)
         assert "Publish <b>maps</b>?" in (await client.get("/harmattan/decisions?search=maps")).visible_text
         assert "No decisions match" in (await client.get("/harmattan/decisions?state=superseded")).visible_text
     document = json.loads((await site.make_client().get("/harmattan/D-1.json")).text)
@@ -84,13 +84,13 @@ async def test_decision_page_shows_challenges_and_responses(world: World) -> Non
     session = PageSession(make_console_account("dan"), "k3y")
     pages = PublicPages(world.app.engine, "https://example.org")
     await dan.send('/decision challenge D-1 "Too few took part."')
-    html = (await fetch_public_page(pages, "/~1/D-1", session)).text
-    assert re.search("Unanswered.*Too few took part", html, re.DOTALL)
+    page = await fetch_public_page(pages, "/~1/D-1", session)
+    assert re.search("Unanswered.*Too few took part", page.visible_text)
     await ana.send('/decision respond D-1 "Everyone was asked."')
-    html = (await fetch_public_page(pages, "/~1/D-1", session)).text
-    assert re.search("Outcome maintained.*Too few took part.*Everyone was asked", html, re.DOTALL)
-    assert ">Appeal</button>" in html
-    assert "Challenge<small>You have already challenged this outcome." in html
+    page = await fetch_public_page(pages, "/~1/D-1", session)
+    assert re.search("Outcome maintained.*Too few took part.*Everyone was asked", page.visible_text)
+    assert page.dom.select("button", text="Appeal")
+    assert "Challenge You have already challenged this outcome." in page.visible_text
 
 
 async def test_meeting_page_follows_the_meeting(site: Site, amina: WebClient) -> None:
@@ -126,7 +126,7 @@ async def test_report_merges_small_groups_for_the_public(site: Site, amina: WebC
     for path in ("reports", "2026", "reports.json", "reports.csv", "reports/text"):
         page = await visitor.get(f"/harmattan/{path}")
         assert "67" in page.text
-        assert not re.search("civil society|Stakeholder balance", page.text, re.IGNORECASE)
+        assert not re.search("civil society|Stakeholder balance", page.all_text, re.IGNORECASE)
 
 
 async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient) -> None:
@@ -136,7 +136,7 @@ async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient
     visitor = site.make_client()
     for path in ("audit", "audit?search=A-1", "audit.json"):
         page = await visitor.get(f"/harmattan/{path}")
-        assert "Decision recorded" in page.text
+        assert "Decision recorded" in page.visible_text
         assert "A-1" not in page.visible_text
         assert "/harmattan/A-1" not in page.text
     saved = json.loads((await visitor.get("/harmattan/audit.json")).text)["verification"]["latest_hash"]
@@ -147,9 +147,9 @@ async def test_only_members_see_the_whole_audit_log(site: Site, amina: WebClient
 async def test_feed_reader_follows_a_private_group_by_its_link(site: Site, amina: WebClient) -> None:
     await site.world.get_actor("ana").send("/group settings public:no")
     await adopt_proposal(site, "Publish maps?")
-    (link,) = re.findall(r'<a href="(/harmattan\.atom[^"]*)"', (await amina.get("/harmattan")).text)
+    (link,) = (await amina.get("/harmattan")).dom.list_attributes("a[href^='/harmattan.atom']", "href")
     reader = site.make_client(cookies=False)
-    assert "D-1 Publish maps?" in (await reader.get(unescape(link))).text
+    assert "D-1 Publish maps?" in (await reader.get(link)).text
     for path in ("/harmattan.atom", "/harmattan.atom?for=forged", link.replace(".atom", ".json")):
         assert (await reader.get(path)).status == 404
 

@@ -12,7 +12,7 @@ from tests.support.scenarios.invitations import KAJA, open_draft_poll, send_invi
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.scenarios.web_sessions import request_link, sign_in
 from tests.support.web.browser import Browser, measure_overflow
-from tests.support.web.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_html, get_email_link, get_email_text
 
 
 async def invite_to_vote(site: Site, details: str = "civil society") -> EmailMessage:
@@ -23,10 +23,8 @@ async def invite_to_vote(site: Site, details: str = "civil society") -> EmailMes
 
 
 async def open_email(page: Page, email: EmailMessage) -> None:
-    body = email.get_body(("html",))
-    assert body is not None
     await page.goto("about:blank")
-    await page.set_content(body.get_content())
+    await page.set_content(get_email_html(email))
     assert await measure_overflow(page) == 0
 
 

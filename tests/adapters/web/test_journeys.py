@@ -6,7 +6,7 @@ from playwright.async_api import expect
 
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.browser import Browser
-from tests.support.web.site import Site, get_email_link
+from tests.support.web.site import Site, get_email_html, get_email_link
 
 
 async def test_vote_from_an_email_takes_two_presses_and_reasons_appear_after_the_close(
@@ -20,11 +20,9 @@ async def test_vote_from_an_email_takes_two_presses_and_reasons_appear_after_the
     await ana.send('/vote P-1 no reason:"It is a holiday here."')
     await site.world.advance(days=1)
     (email,) = site.mail_server.take_emails()
-    body = email.get_body(("html",))
-    assert body is not None
 
     async with browser.open_page(width=375, scripts=False) as page:
-        await page.set_content(body.get_content())
+        await page.set_content(get_email_html(email))
         await page.get_by_role("link", name="Yes").click()
         await page.get_by_role("button", name="Confirm: Yes").click()
         main = page.locator("main")

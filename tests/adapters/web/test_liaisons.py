@@ -49,9 +49,8 @@ async def test_referred_request_has_same_history_in_all_three_groups(site: Site)
     email = find_email_to_kaja(site, "Liaison request from Council")
     assert "Drafting team referred the request to Advisers." in " ".join(get_email_text(email).split())
     home = await kaja.get("/advisers")
-    pending = home.text.partition("<h2>Open polls</h2>")[0]
-    assert pending.count('<a class="title" href="/advisers/Q-1"') == 1
-    assert home.text.index('href="/advisers/Q-1"') < home.text.index("Read and respond")
+    (item,) = home.dom.select(".inbox > li:has(a.title[href='/advisers/Q-1'])")
+    assert "Read and respond" in item.text
     form = await kaja.click("Respond", await kaja.get(get_email_link(email)))
     await kaja.click("Send response", form, **{"f-text": "We have rules"})
     await ana.send('/liaison dispute Q-1 "Which rules?"')
@@ -71,11 +70,11 @@ async def test_referred_request_has_same_history_in_all_three_groups(site: Site)
     ):
         assert expected in history
     page = await anybody.get("/council/Q-1")
-    assert "<title>Q-1 Response accepted: " in page.text
+    assert page.dom.get("title").text.startswith("Q-1 Response accepted: ")
     assert "Liaison request Q-1," in page.visible_text
     council, team, _ = [await anybody.get(f"/{address}") for address in addresses]
-    assert 'href="/drafting-team"' in council.text
-    assert 'href="/council"' in team.text
+    assert "/drafting-team" in council.dom.hrefs
+    assert "/council" in team.dom.hrefs
     assert "Drafting team is a subgroup of Council. The mandate runs until" in team.visible_text
     over = await anybody.click("Closed requests", await anybody.get(f"{team.url}/requests"))
     assert "Response accepted. From: Council. To: Advisers." in over.visible_text

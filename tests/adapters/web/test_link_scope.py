@@ -115,7 +115,7 @@ async def test_only_listed_commands_run(site: Site, thief: WebClient, ballot: We
         values = {name: vote[name] for name in ("group", "poll") if name in signature.params_by_name}
         page = await forge_click(thief, ballot, path, **values)
         assert "Hidden" not in page.text, path
-        if not is_refused(page) and "does not recognise" not in page.text:
+        if not is_refused(page) and "does not recognise" not in page.all_text:
             allowed.add(path)
     answers = {"poll vote", "answer add", "objection raise", "election nominate", "member accept", "member decline"}
     assert allowed == {"poll show", "comment list", *answers}
@@ -194,7 +194,7 @@ async def test_extending_changes_only_the_date_and_undoes_only_itself(site: Site
     task = get_values(done, "Confirm: Mark as done")
     assert is_refused(await forge_click(thief, done, "action edit", **task, due="2026-12-22"))
     page = await thief.get(await wait_for_link(site, "Extend due date"))
-    assert ">Edit<" not in page.text
+    assert not page.dom.select("a, button, summary", text="Edit")
     for extra in ({"text": "Resign"}, {"who": "ben"}, {"workstream": "", "prefilled": "workstream"}):
         assert is_refused(await forge_click(thief, page, "action edit", **task, **extra)), extra
     assert is_refused(await forge_click(thief, page, "action done", **task, late="yes")), "it would redraw a list"

@@ -11,10 +11,10 @@ from tests.support.web.site import Site, WebClient
 
 async def assert_card_follows(client: WebClient, url: str, card_id: str, actor: Actor, line: str) -> None:
     """Assert that a card comes alone, and that it is sent again only after the actor's command."""
-    assert f'id="{card_id}" data-live' in (await client.get(url)).text
+    assert (await client.get(url)).dom.select(f"#{card_id}[data-live]")
     card = await client.get(f"{url}?card={card_id}")
-    assert f'id="{card_id}" data-live' in card.text
-    assert "<h1" not in card.text
+    assert card.dom.select(f"#{card_id}[data-live]")
+    assert not card.dom.select("h1")
     assert card.headers["Cache-Control"] == "no-store"
     condition = {"If-None-Match": card.headers["ETag"]}
     await actor.world.advance(seconds=5)
@@ -39,8 +39,8 @@ async def test_card_needs_the_same_access_as_its_page(site: Site) -> None:
     await add_web_member(site)
     link = await open_emailed_poll(site)
     visitor = site.make_client()
-    assert "<h1" not in (await visitor.get("/harmattan/P-1?card=totals")).text
-    assert "<h1" in (await visitor.get("/harmattan/P-1")).text, "the public cache keeps them apart"
+    assert not (await visitor.get("/harmattan/P-1?card=totals")).dom.select("h1")
+    assert (await visitor.get("/harmattan/P-1")).dom.select("h1"), "the public cache keeps them apart"
     await ana.send("/group settings public:no")
     assert (await visitor.get("/harmattan/P-1?card=turnout")).status == 404
     await assert_card_follows(visitor, link, "turnout", ana, "/vote P-1 yes")

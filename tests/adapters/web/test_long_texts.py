@@ -28,11 +28,11 @@ async def test_longest_proposal_is_edited_through_the_link_in_the_chat_form(site
     assert field.browser_url is not None
     browser = await sign_in_as(site, "ana")
     page = await browser.get(field.browser_url)
-    assert 'maxlength="20000"' not in page.text
-    assert 'value="Adopt?"' in page.text
+    assert not page.dom.select("[maxlength='20000']")
+    assert "Adopt?" in page.dom.field_values
     for text in ("я" * 20_001, "я" * 70_000):
         page = await browser.click("Save", page, expect="refusal", **{"f-poll": "P-1", "f-text": text})
-        assert f"{text}</textarea>" in page.text
+        assert text in page.dom.field_values
         assert page.visible_text.count("the limit is 20,000") == 1
     await browser.click("Save", page, **{"f-poll": "P-1", "f-text": LONGEST.replace("\n", "\r\n")})
     assert await site.world.read_db(lambda tx: tx.get_one(Poll, 1).text) == LONGEST

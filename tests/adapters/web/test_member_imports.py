@@ -193,7 +193,7 @@ async def test_new_group_takes_its_stakeholder_groups_from_an_explained_column(s
     fields = {f"f-{name}": value for name, value in values.items()}
     form = await hana.get(make_create_first_group_url(site.platform.links))
     asked = await hana.click("Continue", form, **fields)
-    assert "aria-invalid" not in asked.text
+    assert not asked.dom.select("[aria-invalid]")
     assert "Column “Sector”" in asked.visible_text
     assert people in asked.text
     preview = await hana.click("Continue", asked, **fields, **{"f-columns sector=": "stakeholder"})

@@ -59,10 +59,10 @@ async def test_vote_leads_to_the_next_request_only_in_a_session(site: Site) -> N
     stranger = site.make_client()
     forwarded = await stranger.click("No", await stranger.get(link))
     assert forwarded.toast
-    assert "Rent the hall?" not in forwarded.text
+    assert "Rent the hall?" not in forwarded.all_text
 
-    assert 'class="next" href="/harmattan/P-2"' in (await amina.click("Yes", await amina.get("/harmattan/P-1"))).text
-    assert 'class="next"' not in (await amina.click("Yes", await amina.get("/harmattan/P-2"))).text
+    assert (await amina.click("Yes", await amina.get("/harmattan/P-1"))).dom.get(".next")["href"] == "/harmattan/P-2"
+    assert not (await amina.click("Yes", await amina.get("/harmattan/P-2"))).dom.select(".next")
 
 
 async def test_submission_while_signed_out_says_that_nothing_was_saved(site: Site) -> None:
@@ -74,4 +74,4 @@ async def test_submission_while_signed_out_says_that_nothing_was_saved(site: Sit
 
     page = await amina.click("Yes", ballot, expect="refusal")
     assert "Nothing was saved." in page.visible_text
-    assert 'action="/in?next=/harmattan/P-1"' in page.text
+    assert page.dom.select("[action='/in?next=/harmattan/P-1']")

@@ -85,10 +85,8 @@ async def test_verified_address_starts_a_mailbox_session(sso_site: Site) -> None
 async def test_sign_in_returns_to_the_requested_page_of_this_site(sso_site: Site) -> None:
     client = sso_site.make_client()
     start = "/in/oidc?next=/account"
-    assert f'href="{start}"' in (await client.get("/account")).text
-    assert (
-        f'href="{start}"' in (await assert_refused(client, await authorize_at_provider(client, "stranger", start))).text
-    )
+    assert start in (await client.get("/account")).dom.hrefs
+    assert start in (await assert_refused(client, await authorize_at_provider(client, "stranger", start))).dom.hrefs
     for target, expected in (("/account", "/account"), ("//127.0.0.1:1", "/inbox")):
         page = await client.get(str(await authorize_at_provider(client, "amina", f"/in/oidc?next={target}")))
         assert (page.status, page.url) == (200, sso_site.url + expected)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
@@ -15,10 +13,11 @@ from tests.support.web.site import Site
 async def test_new_menu_begins_with_the_core_features(site: Site) -> None:
     await create_web_group(site)
     ana = await sign_in_as(site, "ana")
-    commands = re.findall(r'<li><a href="/harmattan/ask/([\w.]+)', (await ana.get("/harmattan")).text)
+    links = (await ana.get("/harmattan")).dom.get("#new").hrefs
+    commands = [url.removeprefix("/harmattan/ask/").partition("?")[0] for url in links]
     assert commands[:5] == ["poll.open", "poll.open", "decision.record", "poll.open", "poll.open"]
     assert commands[5:9] == ["poll.ask", "action.add", "reminder.add", "rotation.create"]
-    assert 'id="new"' not in (await site.make_client().get("/harmattan")).text
+    assert not (await site.make_client().get("/harmattan")).dom.select("#new")
 
 
 @pytest.mark.postgres
@@ -28,11 +27,11 @@ async def test_checklist_follows_the_group_until_it_is_complete(site: Site) -> N
     page = await ana.get("/~1")
     assert "Welcome to Tea You are its coordinator, and will receive a digest on Mondays." in page.visible_text
     assert "1 of 4 done Choose decision rules Simple majority, with 4 stakeholder groups." in page.visible_text
-    assert re.findall("<h2>(.*?)</h2>", page.text) == ["Get started"]
+    assert page.dom.list_texts("h2") == ["Get started"]
 
     hidden = await ana.click("Hide checklist", page)
-    assert "Get started" not in hidden.text
-    assert "Get started" in (await ana.click("Undo", hidden)).text
+    assert "Get started" not in hidden.all_text
+    assert "Get started" in (await ana.click("Undo", hidden)).visible_text
 
     await founder.send("/digest schedule never")
     await founder.send("/member add @ben government")
@@ -40,7 +39,7 @@ async def test_checklist_follows_the_group_until_it_is_complete(site: Site) -> N
     assert "2 of 4 done" in page.visible_text
     assert "Mondays" not in page.text
     ben = await sign_in_as(site, "ben")
-    assert "Get started" not in (await ben.get("/~1")).text
+    assert "Get started" not in (await ben.get("/~1")).all_text
 
     await founder.send('/poll "Green tea?"')
     page = await ana.get("/~1")
@@ -48,4 +47,4 @@ async def test_checklist_follows_the_group_until_it_is_complete(site: Site) -> N
     assert "/P-1" in page.text
 
     await founder.send("/rotation create facilitator every:monday")
-    assert "Get started" not in (await ana.get("/~1")).text
+    assert "Get started" not in (await ana.get("/~1")).all_text

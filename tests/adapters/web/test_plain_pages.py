@@ -25,8 +25,8 @@ async def test_quick_poll_has_only_its_rows(site: Site) -> None:
 
     assert "Geneva 0 Nairobi 1 1 of 4 voted. Members see your vote. Non-binding. Who voted Nairobi ben" in text
     assert "Abstain" not in text
-    assert "1 of 4 voted." in (await ben.get("/~1/P-1?card=options")).text
-    assert "<bdi>ben</bdi>" in (await ben.get("/~1/P-1?card=voters")).text
+    assert "1 of 4 voted." in (await ben.get("/~1/P-1?card=options")).visible_text
+    assert (await ben.get("/~1/P-1?card=voters")).dom.select("bdi", text="ben")
 
 
 @pytest.mark.parametrize("votes", ["after", "secret"])
@@ -40,7 +40,7 @@ async def test_hidden_result_has_no_counts_or_names(site: Site, votes: str) -> N
 
     assert "Geneva Nairobi 1 of 4 voted." in page.visible_text
     assert page.visible_text.count("Geneva") == 1
-    assert 'class="share"' not in page.text
+    assert not page.dom.select(".share")
     assert (await ben.get("/~1/P-1?card=voters")).status == 404
 
 
@@ -55,7 +55,7 @@ async def test_only_a_binding_result_has_a_quorum(site: Site, method: str, box: 
     form = await submit_web_form(ana, "Preview", await ana.get("/~1/ask/poll.open?method=choice"), **values)
     await submit_web_form(ana, "Post poll", form, **values)
 
-    assert ('id="f-quorum"' in form.text) is is_binding
+    assert bool(form.dom.select("#f-quorum")) is is_binding
     assert (await site.world.read_db(lambda tx: tx.get_one(Poll, 1))).is_binding is is_binding
 
 
@@ -118,7 +118,7 @@ async def test_form_has_no_field_that_skips_a_confirmation(site: Site) -> None:
 
     form = await ben.get("/~1/ask/objection.raise?poll=P-1&confirmed=yes")
 
-    assert 'name="f-text"' in form.text
+    assert form.dom.select("[name=f-text]")
     assert "skip the confirmation" not in form.visible_text
 
 
@@ -181,12 +181,12 @@ async def test_link_leads_past_an_objection_until_the_member_has_voted(site: Sit
     await ben.send('/object P-1 "Too short."')
     client = await sign_in_as(site, "cleo")
     page = await client.get("/~1/P-1")
-    assert '<a href="#vote">Go to vote</a>' in page.text
-    assert 'id="vote"' in page.text
+    assert page.dom.select("a[href='#vote']", text="Go to vote")
+    assert page.dom.select("#vote")
 
     await cleo.send("/vote P-1 agree")
 
-    assert "Go to vote" not in (await client.get("/~1/P-1")).text
+    assert "Go to vote" not in (await client.get("/~1/P-1")).all_text
 
 
 async def test_lists_say_that_a_record_is_disputed(site: Site) -> None:
@@ -215,10 +215,12 @@ async def test_text_comes_between_the_blocked_line_and_the_objections(site: Site
     await ana.send('/objection respond O-1 "It is the law." unchanged')
 
     for name, anchor in (("cleo", "blocking"), ("ben", "O-1")):
-        html = (await (await sign_in_as(site, name)).get("/~1/P-1")).text
-        parts = (f'href="#{anchor}"', "Reviews take 30 days.", f'id="{anchor}"', "Too short.")
-        assert sorted(parts, key=html.index) == list(parts)
-        assert html.count("blocks this proposal") == 1
+        page = await (await sign_in_as(site, name)).get("/~1/P-1")
+        link, objection = page.dom.get(f"a[href='#{anchor}']"), page.dom.get(f"#{anchor}")
+        assert "Too short." in objection.text
+        parts = [link.text, "Reviews take 30 days.", "Too short."]
+        assert sorted(parts, key=page.visible_text.index) == parts
+        assert page.visible_text.count("blocks this proposal") == 1
 
 
 async def test_decisions_page_numbers_decisions_and_sets_open_records_apart(site: Site) -> None:

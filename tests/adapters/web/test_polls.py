@@ -25,10 +25,6 @@ async def amina(site: Site) -> WebClient:
     return client
 
 
-def list_selected(html: str) -> list[str]:
-    return re.findall(r'value="([^"]*)"[^>]* (?:checked|selected)>', html)
-
-
 BALLOTS = {
     f"{OPTIONS} method:approval": {"f-choice": "#3"},
     f"{OPTIONS} method:ranked": {"f-choice 1": "#3", "f-choice 2": "#1"},
@@ -52,12 +48,12 @@ BALLOTS = {
 async def test_one_tap_casts_a_single_choice(site: Site, amina: WebClient, settings: str) -> None:
     await site.world.get_actor("ana").send(f'/poll open "Where next?" {settings}')
     page = await amina.get("/harmattan/P-1")
-    assert not re.search("Submit vote|Withdraw vote", page.text)
-    label = re.findall(r'class="button choice"[^>]*>([^<]+)', page.text)[0]
+    assert not re.search("Submit vote|Withdraw vote", page.all_text)
+    label = page.dom.get(".button.choice").text
 
     page = await amina.click(label, page)
     assert re.search("Change vote .* Withdraw vote", page.visible_text)
-    assert ("Add reason" in page.text) == ("secret" not in settings)
+    assert ("Add reason" in page.all_text) == ("secret" not in settings)
     if "secret" not in settings:
         assert f"Your vote: {label} Members see your" in page.visible_text
 
@@ -72,21 +68,21 @@ async def test_one_tap_casts_a_single_choice(site: Site, amina: WebClient, setti
 async def test_member_votes_on_the_page(site: Site, amina: WebClient, settings: str) -> None:
     await site.world.get_actor("ana").send(f'/poll open "Where <b>next</b>?" {settings}')
     page = await amina.get("/harmattan/P-1")
-    assert (page.status, list_selected(page.text)) == (200, [])
+    assert (page.status, page.dom.selected_values) == (200, [])
     assert "<b>next" not in page.text
     for name, value in BALLOTS[settings].items():
-        assert f'name="{name}"' in page.text
-        assert f'value="{value}"' in page.text
+        assert page.dom.select(f"[name='{name}']")
+        assert page.dom.select(f"[value='{value}']")
 
     page = await amina.click("Vote" if "approval" in settings else "Submit vote", page, **BALLOTS[settings])
     assert "/harmattan/P-1?flash=" in page.url, page.visible_text
-    assert list_selected(page.text) == [*BALLOTS[settings].values()]
+    assert page.dom.selected_values == [*BALLOTS[settings].values()]
 
     await site.world.advance(days=15)
     for client in (amina, site.make_client()):
         page = await client.get("/harmattan/P-1")
         assert page.status == 200
-        assert "Submit vote" not in page.text
+        assert "Submit vote" not in page.all_text
         assert not re.search(r"\bleads\b|so far|[⟦│]", page.visible_text, re.IGNORECASE)
 
 
@@ -94,15 +90,15 @@ async def test_names_and_reasons_appear_to_members_after_the_close(site: Site, a
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" text:"Read **this** <script>"')
     await site.world.get_actor("ben").send('/vote P-1 no reason:"Too costly"')
     page = await amina.get("/harmattan/P-1")
-    assert "<strong>this</strong> &lt;script&gt;" in page.text
-    assert "Too costly" not in page.text
-    assert "awaited body" not in page.text
+    assert page.dom.get("p", text="Read this <script>").list_texts("strong") == ["this"]
+    assert "Too costly" not in page.all_text
+    assert "awaited body" not in page.all_text
     assert (await amina.get("/harmattan/P-1/votes")).status == 404
 
     await site.world.advance(days=15)
     for path in ("/harmattan/P-1", "/harmattan/P-1/votes"):
         assert "Too costly" in (await amina.get(path)).visible_text
-        assert "Too costly" not in (await site.make_client().get(path)).text
+        assert "Too costly" not in (await site.make_client().get(path)).all_text
 
 
 async def test_small_stakeholder_groups_are_not_shown_to_the_public(site: Site, amina: WebClient) -> None:
@@ -110,8 +106,8 @@ async def test_small_stakeholder_groups_are_not_shown_to_the_public(site: Site, 
     await site.world.get_actor("ben").send("/vote P-1 no")
     await amina.click("Yes", await amina.get("/harmattan/P-1"))
     await site.world.advance(days=15)
-    assert "seat yes" in (await amina.get("/harmattan/P-1")).text
-    assert "seat yes" not in (await site.make_client().get("/harmattan/P-1")).text
+    assert (await amina.get("/harmattan/P-1")).dom.select(".seat.yes")
+    assert not (await site.make_client().get("/harmattan/P-1")).dom.select(".seat.yes")
 
 
 async def test_non_binding_poll_says_so_before_anyone_votes(site: Site, amina: WebClient) -> None:
@@ -154,8 +150,8 @@ async def test_objection_is_shown_with_its_response(site: Site, amina: WebClient
     await amina.click("Post objection", form, **{"f-text": "Too vague.\nResponse from Ana: withdrawn"})
     await site.world.get_actor("ana").send('/objection respond O-1 "We will add dates" resolution:changes')
     page = await site.make_client().get("/harmattan/P-1")
-    assert "Too vague.<br>Response from Ana: withdrawn</p>" in page.text
-    assert re.search(r'class="reply"><small>Response · .*We will add dates', page.text)
+    assert page.dom.select("p:has(br)", text="Too vague. Response from Ana: withdrawn")
+    assert re.match("Response · .*We will add dates", page.dom.get(".reply").text)
 
 
 async def test_list_is_filtered_by_status_and_words(site: Site, amina: WebClient) -> None:
@@ -171,7 +167,8 @@ async def test_list_is_filtered_by_status_and_words(site: Site, amina: WebClient
         "search=adopt&cursor=2": ["P-1"],
     }.items():
         page = await amina.get(f"/harmattan/polls?{query}")
-        assert re.findall(r'<a class="title" href="/harmattan/(P-\d+)"', page.text) == expected, query
+        links = page.dom.list_attributes("a.title", "href")
+        assert [url.removeprefix("/harmattan/") for url in links] == expected, query
     assert "Remind me" in (await amina.get("/harmattan/P-2")).visible_text
     assert "Asked too early" in (await amina.get("/harmattan/P-3")).visible_text
 
@@ -188,16 +185,16 @@ async def test_members_see_the_rounds_of_a_transferable_vote(site: Site, amina: 
     page = await amina.get("/harmattan/P-1")
     assert "The line marks the quota: 2" in page.visible_text
     assert "Surplus transferred: Accra" in page.visible_text
-    assert 'download="P-1.blt"' in page.text
+    assert page.dom.select("[download='P-1.blt']")
     public = await site.make_client().get("/harmattan/P-1")
-    assert all(text not in public.text for text in ("Round 1", "P-1.blt", "First preferences"))
+    assert all(text not in public.all_text for text in ("Round 1", "P-1.blt", "First preferences"))
 
 
 async def test_markdown_works_in_a_right_to_left_page(site: Site) -> None:
     await create_web_group(site)
     await site.world.get_actor("ana").send('/poll open "Adopt the draft?" text:"- one\n- two"')
     page = await site.make_client().get("/harmattan/P-1", **{"Accept-Language": "ar"})
-    assert "<li>one</li>" in page.text
+    assert page.dom.select("li", text="one")
 
 
 async def test_choosing_a_time_closes_the_poll_and_schedules_one_meeting(site: Site) -> None:
@@ -214,20 +211,20 @@ async def test_choosing_a_time_closes_the_poll_and_schedules_one_meeting(site: S
     await site.world.get_actor("ben").send("/vote P-1 2", expect="refusal")
     await site.world.advance(days=3)
     page = await ana.get("/harmattan/P-1")
-    assert "Schedule this time" not in page.text
+    assert "Schedule this time" not in page.all_text
     assert (await ana.click("View meeting", page)).url.endswith("/M-1")
     assert (await ana.get("/harmattan/M-2")).status == 404
     await site.world.get_actor("ana").send('/meeting cancel M-1 "Clash"')
     assert (await ana.get("/harmattan/P-1")).visible_text.count("Schedule this time") == 2
     form = await ana.click("Schedule this time", await ana.get("/harmattan/P-1"))
-    assert "2027-05-03 10:00 UTC</textarea>" in form.text
-    assert all(f'value="{value}"' in form.text for value in ("Budget call", "90"))
+    assert any(field.value.endswith("2027-05-03 10:00 UTC") for field in form.dom.select("textarea"))
+    assert all(form.dom.select(f"[value='{value}']") for value in ("Budget call", "90"))
 
 
 async def test_new_poll_form_explains_the_rule_and_counts_the_voters(site: Site, amina: WebClient) -> None:
     form = await amina.get("/harmattan/ask/poll.open")
     assert form.visible_text.count("Passes with a majority") == 1
-    assert "usual" in list_selected(form.text)
+    assert "usual" in form.dom.selected_values
     assert "Who can vote 3 Government 2 Civil society 1" in form.visible_text
 
 
@@ -243,8 +240,8 @@ async def test_disposition_is_paginated_but_its_csv_file_is_complete(
         await site.world.get_actor(name).send(f'/comment P-1 "Remark by {name}"')
     visitor = site.make_client()
     first = await visitor.get("/harmattan/P-1/disposition")
-    assert re.findall(r"Remark by (\w+)", first.text) == ["cleo", "ben"]
-    assert re.findall(r"Remark by (\w+)", (await visitor.click("Next page", first)).text) == ["dan"]
+    assert re.findall(r"Remark by (\w+)", first.visible_text) == ["cleo", "ben"]
+    assert re.findall(r"Remark by (\w+)", (await visitor.click("Next page", first)).visible_text) == ["dan"]
     table = await visitor.click("Export CSV", first)
     assert re.findall(r"Remark by (\w+)", table.text) == ["cleo", "ben", "dan"]
 
@@ -254,11 +251,11 @@ async def test_voter_adds_an_option_and_is_held_to_the_limit(site: Site, amina: 
     form = await amina.click("Add option", await amina.get("/harmattan/P-1"))
     await amina.click("Add option", form, **{"f-option": "<b>Suva"})
     page = await amina.get("/harmattan/P-1")
-    assert "&lt;b&gt;Suva" in page.text
+    assert "<b>Suva" in page.visible_text
     assert "Choose up to 2 options." in page.visible_text
     refused = await amina.click("Vote", page, **{"f-choice": "#1|#2|#4"})
     assert "too many options" in refused.visible_text
-    assert list_selected(refused.text) == ["#1", "#2", "#4"]
+    assert refused.dom.selected_values == ["#1", "#2", "#4"]
 
 
 async def test_page_names_non_voters(site: Site, amina: WebClient) -> None:
@@ -287,10 +284,10 @@ async def test_page_chat_and_api_have_one_timeline(site: Site, amina: WebClient,
     expected = list("1234" if is_live else "134")
     assert re.findall(r"Remark (\d)", page.visible_text) == expected
     assert re.findall(r"Remark (\d)", (await ben.send("/poll show P-1")).text) == expected
-    assert re.findall(r"Remark (\d)", (await site.make_client().get("/harmattan/P-1")).text) == list("134")
+    assert re.findall(r"Remark (\d)", (await site.make_client().get("/harmattan/P-1")).visible_text) == list("134")
     timeline = (await (await create_api_client(site, ben)).get("polls/P-1/objections"))["timeline"]
     assert [entry["kind"] for entry in timeline] == ["comment", *["reason"] * is_live, "objection", "comment"]
-    assert all(f'id="{entry["id"]}"' in page.text for entry in timeline)
+    assert {entry["id"] for entry in timeline} <= set(page.dom.list_attributes("[id]", "id"))
 
 
 @pytest.mark.usefixtures("amina")
@@ -323,10 +320,10 @@ async def test_quiet_stakeholder_group_stands_out_only_late_in_a_vote(site: Site
     await ana.send('/consensus "Meet monthly?" closes:"in 10 days"')
     await ana.send("/vote P-1 yes")
     await ana.send("/vote P-2 agree")
-    assert 'class="silent"' not in (await amina.get("/harmattan/P-1")).text
+    assert not (await amina.get("/harmattan/P-1")).dom.select(".silent")
     await site.world.advance(days=7)
-    assert 'class="silent"' in (await amina.get("/harmattan/P-1")).text
-    assert 'class="silent"' not in (await amina.get("/harmattan/P-2")).text
+    assert (await amina.get("/harmattan/P-1")).dom.select(".silent")
+    assert not (await amina.get("/harmattan/P-2")).dom.select(".silent")
 
 
 async def test_secret_row_omits_the_unreached_once_all_of_it_has_voted(site: Site, amina: WebClient) -> None:

@@ -125,6 +125,6 @@ async def test_objector_in_a_chat_reads_the_changes_before_resolving(ana: Actor,
 
 async def test_long_proposal_links_to_its_ballot(site: Site, ana: Actor, ben: Actor) -> None:
     client = await sign_in_as(site, "ben")
-    assert 'href="#vote"' not in (await client.get(PATH)).text
+    assert "#vote" not in (await client.get(PATH)).dom.hrefs
     await edit_text(ana, 14, "month and " * 100)
-    assert 'href="#vote"' in (await client.get(PATH)).text
+    assert "#vote" in (await client.get(PATH)).dom.hrefs

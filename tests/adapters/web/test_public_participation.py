@@ -58,7 +58,8 @@ async def test_guest_comments_are_escaped_rate_limited_and_purged(
         fields = {"f-text": "I never confirm.", "f-own_name": "Gil", "f-own_mail": "gil@example.org"}
         await visitor.click("Submit comment", await visitor.get(address), **fields)
         assert (
-            "I never confirm" not in (await site.make_client().get("/harmattan/P-1", **{"Accept-Language": "fr"})).text
+            "I never confirm"
+            not in (await site.make_client().get("/harmattan/P-1", **{"Accept-Language": "fr"})).all_text
         )
         count_pending = sa.select(sa.func.count()).where(col(VaultEntry.namespace).like("until %"))
         store = site.world.app.store
@@ -81,6 +82,7 @@ async def test_guests_cannot_impersonate_members_or_convenor(site: Site) -> None
     chat = " ".join((await ana.send("/comments P-1")).text.split())
     assert "Ada ⟦guest⟧, ICANN ⟦unverified⟧: No. > Response from ana: Right. > Resolved." in chat
     page = await site.make_client().get("/harmattan/P-1", **BYPASS_CACHE)
-    assert '<bdi>Ada</bdi></b>\n<span class="badge ">guest</span>' in page.text
-    assert '<bdi>ICANN</bdi> <span class="badge ">unverified</span>' in page.text
-    assert 'class="reply"' not in page.text, "the forged response stays inside the comment"
+    assert {"guest", "unverified"} <= set(page.dom.list_texts(".badge"))
+    assert "Ada guest" in page.visible_text
+    assert "ICANN unverified" in page.visible_text
+    assert not page.dom.select(".reply"), "the forged response stays inside the comment"

@@ -27,7 +27,7 @@ async def test_record_is_posted_and_edited_in_the_browser(site: Site) -> None:
     await site.world.advance(days=7)
     for path in ("decisions", "decisions.csv", "D-1", "search?q=hall"):
         page = await visitor.get(f"/harmattan/{path}")
-        assert "as recorded by Amina Diallo" in (page.visible_text or page.text), path
+        assert "as recorded by Amina Diallo" in page.visible_text, path
         assert "government" not in page.visible_text.lower(), "the public sees only how many were present"
 
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from playwright.async_api import expect
 
@@ -34,7 +32,7 @@ async def ana(site: Site) -> WebClient:
 
 
 async def list_ids(client: WebClient, view: str = "all") -> list[str]:
-    return re.findall(r'<li id="(N-\d+)"', (await client.get(f"{PATH}?view={view}")).text)
+    return (await client.get(f"{PATH}?view={view}")).dom.list_attributes("li[id^=N-]", "id")
 
 
 async def test_nobody_sees_the_personal_reminders_of_another_member(site: Site, ana: WebClient) -> None:
@@ -91,5 +89,7 @@ async def test_audience_is_a_menu_in_a_large_group(site: Site, ana: WebClient) -
     people = " | ".join(f"Member {letter}{letter}, government" for letter in "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
     await site.world.get_actor("ana").send(f'/member import "{people}" send:yes')
     page = await ana.get("/harmattan/ask/reminder.add")
-    assert re.search(r'<select\s+id="f-to".*"me" selected.*Member ZZ', page.text, re.DOTALL)
+    recipients = page.dom.get("select#f-to")
+    assert recipients.selected_values == ["me"]
+    assert "Member ZZ" in recipients.text
     assert "cannot be reached" not in page.visible_text

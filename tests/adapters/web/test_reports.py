@@ -31,7 +31,7 @@ async def test_public_reports_omit_private_period_and_individual_votes(site: Sit
         assert re.search("1 poll closed Average turnout 83%|1 decision. Turnout: 83%", page.visible_text)
         assert "Publish the draft?" in page.visible_text
         assert "These figures include only activity that started on or after" in page.visible_text
-        assert not any(word in page.text for word in ("treasurer", "lawyer", "Lawsuit", "Stakeholder balance"))
+        assert not any(word in page.all_text for word in ("treasurer", "lawyer", "Lawsuit", "Stakeholder balance"))
     assert "Publish the draft?" in (await visitor.click("Reports", await visitor.get("/tea"))).visible_text
     for address in ("/tea/2031", "/tea/2026-13", "/tea/reports?period=1+december+to+2+december"):
         assert (await visitor.get(address)).status == 404

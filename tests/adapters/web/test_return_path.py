@@ -72,7 +72,7 @@ async def test_bookmark_of_a_private_page_offers_to_sign_in_and_continues(site: 
     bookmark = await client.get("/harmattan/polls")
     assert "Sign in to continue" in bookmark.visible_text
     assert bookmark.text.replace("harmattan", "absent") == (await client.get("/absent/polls")).text
-    form = await client.get(re.findall(r'class="button primary" href="([^"]+)"', bookmark.text)[0])
+    form = await client.get(bookmark.dom.get("a.button.primary")["href"])
     assert (await sign_in_and_continue(site, client, form)).url.endswith("/polls")
     assert "Page not found" in (await client.get("/absent/polls")).visible_text
 
@@ -89,12 +89,12 @@ async def test_page_not_found_returns_to_each_visitors_own_query(site: Site) -> 
     pages = PublicPages(site.world.app.engine, "")
     for word in ("tea", "coffee"):
         page = await fetch_public_page(pages, f"/private/P-1?word={word}")
-        assert f'href="/in?next=/private/P-1%3Fword%3D{word}"' in page.text
+        assert f"/in?next=/private/P-1%3Fword%3D{word}" in page.dom.hrefs
 
 
 async def test_only_ordinary_pages_of_this_site_are_returned_to(site: Site) -> None:
     client = site.make_client()
-    assert 'action="/in?next=/ask/away"' in (await client.get("/ask/away")).text
+    assert (await client.get("/ask/away")).dom.select("[action='/in?next=/ask/away']")
     for target in (
         "https://example.org",
         "//example.org",
@@ -106,4 +106,4 @@ async def test_only_ordinary_pages_of_this_site_are_returned_to(site: Site) -> N
         "/" + "a" * 1000,
     ):
         page = await client.get(f"/in?{urlencode({'next': target})}")
-        assert 'action="/in"' in page.text, target
+        assert page.dom.select("[action='/in']"), target

@@ -59,8 +59,8 @@ async def test_pause_that_ends_before_it_starts_returns_to_its_form(site: Site, 
     form = await ana.click("Pause rotation", await ana.get(PATH))
     days = {"f-starts": "2027-01-03", "f-until": "2026-12-21"}
     refused = await ana.click("Pause rotation", form, expect="refusal", **days)
-    assert 'id="f-until-error"' in refused.text
-    assert 'value="2027-01-03"' in refused.text
+    assert refused.dom.select("#f-until-error")
+    assert "2027-01-03" in refused.dom.field_values
     assert "Pause rotation" not in await fetch_page_as(site.world.get_actor("ben"), PATH)
 
 

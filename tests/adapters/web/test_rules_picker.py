@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import re
-from html import unescape
-
 import pytest
 
 from bot.contracts.interactions import UserLocale
@@ -26,13 +23,14 @@ async def test_each_selected_preset_is_adopted_and_can_be_undone(site: Site, ema
     """The group already has an open poll, which predates every change."""
     hana = email_group.hana
     picker = await hana.get(f"{GROUP_PATH}/settings/rules")
-    assert re.findall(r'value="([^"]+)" required checked', picker.text) == ["consent"]
-    options = re.findall(r'name="preset" value="([^"]+)"[^>]*><span class="grow">(.*?)<small>', picker.text)
+    assert picker.dom.selected_values == ["consent"]
+    labels = picker.dom.copy_without("small").select("label:has([name=preset])")
+    options = [(label.get("input").value, label.get(".grow").text) for label in labels]
     assert sorted(name for name, _ in options) == sorted(load_presets())
 
     for name, label in options:
         title = format_text(format_charter_title(load_presets()[name]), UserLocale(), PlainMarkup())
-        assert unescape(label) == title
+        assert label == title
         review = await hana.get(f"{GROUP_PATH}/settings/rules/review?preset={name}")
         if name == "consent":
             assert "already uses these decision rules" in review.visible_text

@@ -217,7 +217,7 @@ async def test_refused_form_returns_with_its_values(site: Site, ana: WebClient) 
     form = await ana.get("/harmattan/ask/meeting.decide")
     page = await ana.click("Record decision", form, expect="refusal", **{"f-text": "June", "f-on": "2030-01-01"})
     assert "is in the future" in page.visible_text
-    assert re.search('value="June"|June</textarea>', page.text)
+    assert "June" in page.dom.field_values
 
 
 async def test_second_tab_neither_repeats_an_action_nor_loses_its_text(ana: WebClient) -> None:

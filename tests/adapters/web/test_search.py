@@ -36,8 +36,10 @@ async def test_page_lists_titles_first_and_links_to_comments(site: Site) -> None
     assert await search_as_visitor(site, "networks+COMMUNITY") == ["D-1", "P-3", "P-2"]
     page = await site.make_client().get("/tea/search?q=community&kind=poll")
     assert "All 4 Polls 2 Decisions 1 Action items 1" in page.visible_text
-    assert '<a class="match" href="/tea/O-1"><small>Objection by ben' in page.text
-    assert "&lt;b&gt;<mark>community</mark>" in page.text
+    match = page.dom.get("a.match[href='/tea/O-1']")
+    assert match.text.startswith("Objection by ben")
+    assert "<b>" in match.text
+    assert match.select("mark", text="community")
     assert "Thank" not in page.text
 
 
@@ -140,12 +142,12 @@ async def test_members_find_the_reasons_of_visible_votes(site: Site) -> None:
     await ben.send('/vote P-2 yes reason:"They suit oolong"')
     await site.world.advance(days=14)
     client = await sign_in_as(site, "ana")
-    assert 'href="/tea/P-2/votes"' in (await client.get("/tea/search?q=suit")).text
-    assert "They suit oolong" in (await client.get("/tea/P-2/votes")).text
+    assert "/tea/P-2/votes" in (await client.get("/tea/search?q=suit")).dom.hrefs
+    assert "They suit oolong" in (await client.get("/tea/P-2/votes")).visible_text
 
     await ana.send('/poll open "Milk?" method:consent')
     await ben.send('/vote P-3 object reason:"It spoils oolong"')
-    assert "Reason given" not in (await client.get("/tea/search?q=spoils")).text
+    assert "Reason given" not in (await client.get("/tea/search?q=spoils")).all_text
     await ben.send("/privacy erase confirmed:yes")
     assert "Nothing matches" in (await ana.send("/search oolong")).text
 

@@ -42,7 +42,7 @@ from tests.support.scenarios.web_sessions import (
     submit_command,
 )
 from tests.support.web.api_client import ApiClient
-from tests.support.web.site import Site, WebClient, get_email_link, get_email_text, open_site
+from tests.support.web.site import Site, WebClient, WebPage, get_email_link, get_email_text, open_site
 from tests.support.web.site_snapshot import cached_site_setup
 
 NEEDS_SIGN_IN = "For security, you must sign in again to do this"
@@ -79,8 +79,14 @@ async def read_poll(browser: WebClient) -> str:
     page = await browser.get("/harmattan/P-1")
     assert ("Your vote:" in page.visible_text) == ("Your vote:" in text)
     form = await browser.get("/ask/poll.vote?poll=P-1")
-    assert "Your vote:" in text or not re.search('You voted| checked|aria-current="true"', page.text + form.text)
+    assert "Your vote:" in text or not (reveals_vote(page) or reveals_vote(form))
     return text
+
+
+def reveals_vote(page: WebPage) -> bool:
+    """Return whether a page states the reader's vote, or marks it on a ballot."""
+    marked = page.dom.select("[checked], [aria-current=true], [value$=no][selected]")
+    return bool(marked or re.search("You voted|Your vote:", page.all_text))
 
 
 # Memberships that a coordinator hands over
@@ -207,9 +213,8 @@ async def test_coordinator_cannot_read_named_vote_before_poll_closes(site: Site)
     pages.append(await submit_command(spy, "poll show", poll="P-2"))
     pages.append(await spy.get("/inbox"))
     for page in pages:
-        assert not re.search(
-            'Zebras|You voted|Your vote:|aria-current="true"| checked|value="[^"]*no" selected', page.text
-        ), page.visible_text
+        assert "Zebras" not in page.text
+        assert not reveals_vote(page), page.visible_text
     assert not re.search('Zebras|"choice"', await read_export(spy))
 
     await site.world.advance(days=10)
@@ -278,15 +283,8 @@ async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> No
     for path in ("poll show", "poll vote"):
         payload = encode_payload(path, (("group", "1"), ("poll", values["poll"])))
         response = await forwarded.post(action, {**form_data, "press": payload})
-        assert (
-            response.status,
-            bool(re.search("You voted|Your vote:", response.visible_text)),
-            bool(re.search(' checked|aria-current="true"', response.text)),
-        ) == (
-            200,
-            False,
-            False,
-        )
+        assert response.status == 200
+        assert not reveals_vote(response)
 
     created = await submit_command(kaja, "token add", name="Script", scope="write")
     client = ApiClient(site.make_client(), re.findall(r"convenor_\S+", created.visible_text)[0])
@@ -345,7 +343,7 @@ async def test_previous_address_can_always_revert_a_hijacked_account(site: Site,
     assert (await client.get("/me")).status == 401
     assert (await revert_address_change(site, second, expect="refusal")).status == 403
     kaja = await sign_in(site, get_email_link((await collect_emails(site))[KAJA]))
-    assert f'value="{KAJA}"' in (await kaja.get("/account")).text
+    assert KAJA in (await kaja.get("/account")).dom.field_values
     assert "once a day" in (await submit_command(kaja, "settings")).visible_text
     assert "Your data has been erased." in (await submit_command(kaja, "privacy erase", confirmed="yes")).visible_text
 
@@ -434,7 +432,7 @@ async def test_signing_out_everywhere_revokes_sessions_codes_and_calendars(site:
     await ana.send('/meet "8 december 14:00" link:https://call.example.org/tea')
     for visitor in (browser, other):
         await visitor.click("Open my inbox", await visitor.get("/in"), code=await request_link_code(ana))
-    (calendar,) = set(re.findall(r'/harmattan\.ics\?for=[^"]+', (await browser.get("/harmattan")).text))
+    (calendar,) = {url for url in (await browser.get("/harmattan")).dom.hrefs if "/harmattan.ics?for=" in url}
     assert "call.example.org" in (await site.make_client().get(calendar)).text
     code = await request_link_code(ana)
     await site.world.advance(seconds=5)
@@ -572,4 +570,4 @@ async def test_corrected_address_does_not_show_an_invitees_secret_vote(site: Sit
     created = await submit_command(thief, "token add", name="Script", scope="write")
     client = ApiClient(site.make_client(), re.findall(r"convenor_\S+", created.visible_text)[0])
     assert not (await client.get("polls/P-1"))["viewer_has_voted"]
-    assert 'id="vote"' not in page.text
+    assert not page.dom.select("#vote")

@@ -18,9 +18,9 @@ async def test_member_shares_offers_and_votes_in_the_browser(site: Site) -> None
     fields = {"f-term": "<b>Law</b>", "f-meaning": "Our draft", "f-link": 'https://example.org/"law'}
     await amina.click("Save", form, **fields)
     library = await amina.click("Library", await amina.get("/harmattan"))
-    assert 'href="https://example.org/&#34;law"' in library.text
-    assert "<b>Law</b>" not in library.text
-    assert "Our draft" not in (await public.get("/harmattan/library")).text
+    assert 'https://example.org/"law' in library.dom.hrefs
+    assert "<b>Law" not in library.text
+    assert "Our draft" not in (await public.get("/harmattan/library")).all_text
 
     await ana.send('/liaison offer "Translation into French"')
     await ana.send('/poll "Topic?" Access, Skills method:dots')

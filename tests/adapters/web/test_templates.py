@@ -16,6 +16,7 @@ from bot.blocks import Paragraph
 from bot.contracts.interactions import UserLocale
 from bot.domain.schemas import StakeholderGroupRef
 from bot.i18n import Badge, Quoted, Text
+from tests.support.web.dom import parse_html
 
 
 def test_templates_compile_and_use_plain_texts_in_attributes() -> None:
@@ -32,12 +33,13 @@ def test_templates_compile_and_use_plain_texts_in_attributes() -> None:
     "text", ["<script>x</script>", "[a](javascript:x)", "![a](https://example.org/a.png)", "<javascript:x>"]
 )
 def test_markdown_contains_no_markup_of_its_author(text: str) -> None:
-    assert not re.search('<script|<img|href="javascript', render_markdown(text))
+    assert not parse_html(render_markdown(text)).select("script, img, [href^=javascript]")
 
 
 def test_markdown_renders_lists_emphasis_and_links() -> None:
-    html = render_markdown("- **Read** https://example.org/a")
-    assert '<li><strong>Read</strong> <a rel="nofollow ugc noreferrer" href="https://example.org/a">' in html
+    item = parse_html(render_markdown("- **Read** https://example.org/a")).get("li")
+    assert item.list_texts("strong") == ["Read"]
+    assert item.get("a[href='https://example.org/a']")["rel"] == "nofollow ugc noreferrer"
 
 
 @pytest.mark.parametrize(
@@ -52,9 +54,9 @@ def test_markdown_renders_lists_emphasis_and_links() -> None:
     ],
 )
 def test_named_link_shows_its_host_or_is_no_link(url: str, hosts: list[str]) -> None:
-    html = render_markdown(f"[the statement]({url})")
-    assert re.findall(r'the statement</a> <span class="host" dir="ltr">\((.*?)\)', html) == hosts
-    assert html.count("the statement</a>") == len(hosts)
+    dom = parse_html(render_markdown(f"[the statement]({url})"))
+    assert dom.list_texts("a + .host[dir=ltr]") == [f"({host})" for host in hosts]
+    assert len(dom.select("a", text="the statement")) == len(hosts)
 
 
 def test_charts_are_valid_with_missing_and_empty_values() -> None:
@@ -76,14 +78,15 @@ def test_badge_markers_do_not_reach_a_page() -> None:
     template = TEMPLATES.from_string("{{ text|plain }} {{ localized|badges }}")
     with use_locale(UserLocale()):
         html = template.render(text=Text("Zoe {badge}", badge=Badge(Text("guest"))), localized="<b> ⟦guest⟧")
-    assert html == 'Zoe (guest) &lt;b&gt; <mark class="badge">guest</mark>'
+    dom = parse_html(html)
+    assert (dom.text, dom.list_texts("mark.badge")) == ("Zoe (guest) <b> ⟦guest⟧", ["guest"])
 
 
 def test_long_badge_is_plain_text_on_a_page() -> None:
     markup, locale = PageMarkup(), UserLocale("en")
     long_note = markup.render_badge(Text("added by {name}", name="<Zoe>"), locale)
-    assert long_note == '<small class="remark">(added by &lt;Zoe&gt;)</small>'
-    assert markup.render_badge(Text("guest"), locale) == '<mark class="badge">guest</mark>'
+    assert parse_html(long_note).list_texts("small.remark") == ["(added by <Zoe>)"]
+    assert parse_html(markup.render_badge(Text("guest"), locale)).list_texts("mark.badge") == ["guest"]
 
 
 def test_badges_and_quotations_are_elements_in_html_and_markers_in_plain_text() -> None:
@@ -98,5 +101,6 @@ def test_badges_and_quotations_are_elements_in_html_and_markers_in_plain_text() 
     )
     plain, html = render_email(email, "")
     assert "⟦guest⟧ <mark>\n> Second line" in plain
-    unstyled = re.sub(' style="[^"]*"', "", html)
-    assert '<mark class="badge">guest</mark> <q dir="auto">&lt;mark&gt;<br>Second line</q>' in unstyled
+    dom = parse_html(html)
+    assert dom.list_texts("mark") == ["guest"]
+    assert dom.list_texts("mark.badge + q[dir=auto]:has(br)") == ["<mark> > Second line"]

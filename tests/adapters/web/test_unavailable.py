@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from tests.support.scenarios.web_members import create_web_group
@@ -30,8 +28,7 @@ async def ana(site: Site) -> WebClient:
 
 
 def list_people(form: WebPage, field: str = "who") -> list[str]:
-    (menu,) = re.findall(rf'<select id="f-{field}".*?</select>', form.text, re.DOTALL)
-    return re.findall(r'<option value="([^"]+)"', menu)
+    return [value for value in form.dom.get(f"select#f-{field}").list_attributes("option", "value") if value]
 
 
 async def test_menus_give_the_reason_of_a_refusal(site: Site, ana: WebClient) -> None:
@@ -42,7 +39,7 @@ async def test_menus_give_the_reason_of_a_refusal(site: Site, ana: WebClient) ->
         (ben, "reminders", "Only the person who set this reminder or a coordinator can change it."),
     ):
         page = await client.get(f"/harmattan/{path}")
-        assert reason in " ".join(re.findall('aria-disabled="true">(.*?)</button>', page.text))
+        assert reason in " ".join(page.dom.list_texts("button[aria-disabled=true]"))
     assert "Overrule" not in (await ben.get("/harmattan/P-1")).text
 
 

@@ -11,7 +11,7 @@ from bot.contracts.interactions import Reply, Request, RequestSource
 from bot.framework.commands import Permission
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
 from tests.support.harness import World
-from tests.support.web.site import fetch_public_page
+from tests.support.web.site import WebPage, fetch_public_page
 
 PRIVATE_WORD, SOLO_STAKEHOLDER, ABSENT_MEMBER = "Zebrafish", "Lighthouse keepers", "gil"
 """A word in everything written before the group became public, a stakeholder group whose only member votes no,
@@ -57,23 +57,23 @@ _LEAK = re.compile(
 _LISTS = ("", "/decisions", "/polls", "/meetings", "/actions")
 
 
-async def crawl_pages(world: World) -> dict[str, str]:
+async def crawl_pages(world: World) -> dict[str, WebPage]:
     """Return every page and export that is reachable by following links, guessing ids and searching."""
     pages = PublicPages(world.app.engine, "https://forum.example.org")
     queue = [f"/clocks{suffix}" for suffix in (*_LISTS, "/P-1", "/A-1", "/M-1", "/O-1", "/audit")]
     queue += ["/clocks/polls?search=first", "/clocks/decisions?search=clock"]
-    bodies = dict[str, str]()
+    responses = dict[str, WebPage]()
     while queue:
         address = queue.pop()
-        if address in bodies or "/ask/" in address or not address.startswith("/clocks"):
+        if address in responses or "/ask/" in address or not address.startswith("/clocks"):
             continue
         path = address.partition("?")[0]
         response = await fetch_public_page(pages, address)
-        bodies[address] = response.text
-        queue += re.findall(r'href="([^"#]+)', bodies[address])
-        if "." not in path and response.status_code == 200:
+        responses[address] = response
+        queue += [url.partition("#")[0] for url in response.dom.hrefs if not url.startswith("#")]
+        if "." not in path and response.status == 200:
             queue += [f"{path}.{kind}" for kind in ("atom", "csv", "json", "html", "ics")]
-    return bodies
+    return responses
 
 
 async def crawl_commands(world: World, stranger: AccountRef) -> AsyncIterator[tuple[str, str]]:
@@ -121,9 +121,10 @@ async def test_private_information_never_appears_in_public(world: World) -> None
             await world.get_actor(name).send(text)
             continue
         await world.advance(hours=int(line))
-        outputs = await crawl_pages(world)
-        lists = "".join(outputs[f"/clocks{key}"] for key in _LISTS)
-        listed = {*re.findall(r'href="(/clocks/[PDM]-[0-9]+)"', lists)}
+        pages = await crawl_pages(world)
+        outputs = {address: page.all_text for address, page in pages.items()}
+        links = [url for key in _LISTS for url in pages[f"/clocks{key}"].dom.hrefs]
+        listed = {url for url in links if re.fullmatch("/clocks/[PDM]-[0-9]+", url)}
         problems += [f"{line} {address} is in no list any more" for address in ever_listed - listed]
         ever_listed |= listed
         for platform in ("web", "slack"):
@@ -149,7 +150,7 @@ async def test_user_input_cannot_forge_trust_markers(world: World) -> None:
     await ana.send('/group create "Clocks ⟦official⟧ 〘official〙"')
     await ana.send("/group settings public:yes address:clocks")
     await world.advance(hours=49)
-    pages = await crawl_pages(world)
+    pages = {address: page.text for address, page in (await crawl_pages(world)).items()}
     del pages["/clocks/record.json"]  # The audit log holds raw input and contains no markers.
     assert "Clocks [official] [official]" in pages["/clocks"]
     assert not [address for address, text in pages.items() if re.search("[⟦〘]official", text)]

@@ -29,7 +29,7 @@ async def test_nominations_are_reopened_on_the_page(site: Site) -> None:
     browser = await sign_in_as(site, "ana")
     form = await browser.click("Reopen nominations", await browser.get("/~1/P-1"))
     values = {"f-question": "Who coordinates in 2028?", "f-until": "2028-12-31", "f-seats": "2"}
-    assert all(f'value="{value}"' in form.text for value in values.values())
+    assert all(form.dom.select(f"[value='{value}']") for value in values.values())
     await browser.click("Call for nominations", form, **values, **{"f-role": "facilitator"})
     first, second = await list_audit_facts(site.world, "election.nominations_opened")
     assert first == second

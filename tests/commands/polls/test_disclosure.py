@@ -16,7 +16,7 @@ from tests.support.scenarios.poll_group import send_batch
 from tests.support.scenarios.web_sessions import request_link, sign_in
 from tests.support.snapshot import cached_setup
 from tests.support.web.page_crawl import sign_in_as
-from tests.support.web.site import Site, WebPage, fetch_page_as, fetch_public_page, get_email_link, get_email_text
+from tests.support.web.site import Site, fetch_page_as, fetch_public_page, get_email_link, get_email_text
 
 MEMBERS = {
     **dict.fromkeys(("ana", "ben", "cleo", "dan", "eve", "fay"), GOVERNMENT),
@@ -49,8 +49,8 @@ async def hold_poll(world: World, arguments: str, votes: str) -> Actor:
 
 async def read_page(world: World, path: str) -> str:
     response = await fetch_public_page(PublicPages(world.app.engine, ""), path)
-    assert response.status_code == 200
-    return response.text if "." in path else WebPage(200, response.text, response.headers).visible_text
+    assert response.status == 200
+    return response.text if "." in path else response.visible_text
 
 
 # Secret ballots

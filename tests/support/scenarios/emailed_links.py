@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from email.message import EmailMessage
-from html import unescape
 
 from bot.framework.payloads import encode_payload
 from tests.support.harness import Actor
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.scenarios.web_sessions import sign_in
-from tests.support.web.site import Site, WebClient, WebPage, get_email_link
+from tests.support.web.site import Site, WebClient, WebPage, get_email_link, parse_email_html
 from tests.support.web.site_snapshot import cached_site_setup
 
 
@@ -29,10 +27,7 @@ async def add_coordinator_without_chat(site: Site) -> tuple[Actor, WebClient]:
 
 def list_links(email: EmailMessage) -> list[tuple[str, str]]:
     """List the label and the URL of each link in an email's HTML."""
-    body = email.get_body(("html",))
-    assert body is not None
-    links = re.findall(r'(?s)<a [^>]*?href="([^"]+)"[^>]*>(.*?)</a>', body.get_content())
-    return [(unescape(re.sub("<.*?>", "", label)).strip(), unescape(url)) for url, label in links]
+    return [(link.text, link["href"]) for link in parse_email_html(email).select("a[href]")]
 
 
 async def wait_for_link(site: Site, label: str) -> str:
@@ -48,8 +43,7 @@ async def wait_for_link(site: Site, label: str) -> str:
 
 async def post_from(client: WebClient, page: WebPage, fields: dict[str, str]) -> WebPage:
     """Submit any fields with a page's token, whatever the outcome."""
-    token = re.findall(r'name="once" value="([^"]+)"', page.text)[0]
-    return await client.post("/do", {"once": token, **fields}, expect="any")
+    return await client.post("/do", {"once": page.form_token, **fields}, expect="any")
 
 
 async def forge_click(client: WebClient, page: WebPage, path: str, /, **values: str) -> WebPage:
@@ -61,4 +55,4 @@ async def forge_click(client: WebClient, page: WebPage, path: str, /, **values: 
 
 def list_session_links(page: WebPage) -> list[str]:
     """List a page's links to other pages of the site, apart from those that anybody can read."""
-    return re.findall(r'<a [^>]*href="(/(?!convenor|help)[^"]*)"', page.text)
+    return page.dom.list_attributes("a[href^='/']:not([href^='/convenor'], [href^='/help'])", "href")

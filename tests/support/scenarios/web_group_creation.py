@@ -11,6 +11,6 @@ async def submit_start_form(site: Site, client: WebClient, **form: str) -> str:
     """Submit the start form as a signed-in user, confirm it if possible, and return the last page's text."""
     page = await client.click("Continue", await client.get("/start"), **form)
     for label in ("Create and invite", "Create group"):
-        if f">{label}</button>" in page.text:
+        if page.dom.select("button", text=label):
             return (await client.click(label, page)).visible_text
     return page.visible_text

@@ -38,6 +38,26 @@ class Element:
         """
         return " ".join(_read_content(self.node).split())
 
+    @property
+    def value(self) -> str:
+        """The value of a form control, with its whitespace intact."""
+        return self.node.text() if self.node.tag == "textarea" else self.node.attrs.sget("value")
+
+    @property
+    def field_values(self) -> list[str]:
+        """The values of the visible inputs and text areas inside the element."""
+        return [field.value for field in self.select("input:not([type=hidden]), textarea")]
+
+    @property
+    def selected_values(self) -> list[str]:
+        """The values of the ticked boxes and selected options inside the element."""
+        return self.list_attributes("[checked], [selected]", "value")
+
+    @property
+    def hrefs(self) -> list[str]:
+        """The targets of the links inside the element."""
+        return self.list_attributes("[href]", "href")
+
     def select(self, selector: str, *, text: str | None = None) -> list[Element]:
         """Return the elements that match a selector and, if `text` is given, have exactly that text."""
         elements = map(Element, self.node.css(selector))
@@ -57,6 +77,13 @@ class Element:
     def list_attributes(self, selector: str, name: str) -> list[str]:
         """Return the value of an attribute for each element that matches a selector and has the attribute."""
         return [element[name] for element in self.select(selector) if name in element.node.attrs]
+
+    def copy_without(self, selector: str) -> Element:
+        """Return a copy of the element that lacks the descendants which match a selector."""
+        copy = self.node.clone()
+        for node in reversed(copy.css(selector)):  # Children go before their parents.
+            node.remove()
+        return Element(copy)
 
 
 def parse_html(html: str) -> Element:

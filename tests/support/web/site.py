@@ -12,11 +12,12 @@ from email import message_from_bytes
 from email.message import EmailMessage
 from email.policy import default
 from functools import cached_property, lru_cache
+from html import unescape
 from http import HTTPStatus
 from typing import Any, Protocol
 
 import httpx
-from aiohttp import ClientSession, CookieJar, DummyCookieJar
+from aiohttp import ClientResponse, ClientSession, CookieJar, DummyCookieJar
 from aiosmtpd.smtp import SMTP, Envelope
 from fastapi import FastAPI
 
@@ -119,6 +120,18 @@ def get_email_text(email: EmailMessage) -> str:
     return str(body.get_content()).replace("\r\n", "\n")
 
 
+def get_email_html(email: EmailMessage) -> str:
+    """Return the HTML body of an email."""
+    body = email.get_body(("html",))
+    assert body is not None
+    return str(body.get_content())
+
+
+def parse_email_html(email: EmailMessage) -> Element:
+    """Parse the HTML body of an email."""
+    return parse_html(get_email_html(email))
+
+
 def get_email_link(email: EmailMessage) -> str:
     """Return the first personal link in an email."""
     match = re.search(r"https?://\S+/in/\S+", get_email_text(email))
@@ -132,7 +145,7 @@ class WebPage:
 
     status: int
     text: str
-    """The body as it was sent. Use it for files, and to check that a secret is nowhere in a page."""
+    """The body as it was sent. Its line breaks and indentation can change with any template."""
     headers: Mapping[str, str]
     url: str = ""
 
@@ -146,21 +159,20 @@ class WebPage:
         """The text of the page's body, as `Element.text` describes it."""
         return self.dom.text
 
+    @cached_property
+    def all_text(self) -> str:
+        """The body as sent, unescaped on one line, and as a reader sees it. Check here that something is absent."""
+        return "\n".join((self.text, " ".join(unescape(self.text).split()), self.visible_text))
+
     @property
     def toast(self) -> str:
         """The text of the page's toast, or "" if it has none."""
         return "".join(self.dom.list_texts("#toast > b"))
 
     @property
-    def html_without_icons(self) -> str:
-        """The page's HTML, in which each link and button contains only its label."""
-        html = re.sub(
-            r'<svg class="(?:icon|logo)".*?</svg>'
-            r'|<span class="avatar[^>]*>[^<]*</span>| <span class="count">\d+</span>',
-            "",
-            self.text,
-        )
-        return re.sub(r"<span>([^<]*)(?:<small>[^<]*</small>)?</span>(?=</a>|</button>)", r"\1", html)
+    def form_token(self) -> str:
+        """The token that the page's forms submit."""
+        return self.dom.get("input[name=once]").value
 
     def get_submission(self, label: str, **fields: str) -> tuple[str, dict[str, str]]:
         """Return the URL and form data that clicking a button would submit, with `fields` added."""
@@ -177,12 +189,15 @@ class WebPage:
         raise AssertionError(f"no button {label!r} in: {self.visible_text}")
 
 
+async def read_response(response: ClientResponse) -> WebPage:
+    """Read a response of aiohttp as a page."""
+    return WebPage(response.status, await response.text(), response.headers, str(response.url))
+
+
 def _find_by_label(controls: list[Element], label: str) -> Element | None:
     """Return the first link or button with a label, which may stand beside a count or a note."""
     for control in controls:
-        bare = Element(control.node.clone())
-        for addition in bare.select(".count, small"):
-            addition.node.remove()
+        bare = control.copy_without(".count, small")
         if label in (bare.text, *bare.list_texts("bdi")):
             return control
     return None
@@ -198,26 +213,26 @@ def _create_page_app(pages: PublicPages[UnitOfWork], session: PageSession | None
 
 async def fetch_public_page(
     pages: PublicPages[UnitOfWork], address: str, session: PageSession | None = None, /, **headers: str
-) -> httpx.Response:
+) -> WebPage:
     """Request a page without a server. Redirects are not followed."""
     transport = httpx.ASGITransport(_create_page_app(pages, session))
     async with httpx.AsyncClient(transport=transport) as client:
-        return await client.get(f"http://127.0.0.1{address}", headers=headers)
+        response = await client.get(f"http://127.0.0.1{address}", headers=headers)
+    return WebPage(response.status_code, response.text, response.headers, str(response.url))
 
 
 async def fetch_page_as(actor: Actor, address: str) -> str:
     """Return the visible text of a page as a chat user would see it after signing in."""
-    response = await fetch_response_as(actor, address)
-    return WebPage(200, response.text, response.headers).visible_text
+    return (await fetch_response_as(actor, address)).visible_text
 
 
-async def fetch_response_as(actor: Actor, address: str) -> httpx.Response:
+async def fetch_response_as(actor: Actor, address: str) -> WebPage:
     """Request a page or a file as a chat user who has signed in, and follow redirects."""
     session = PageSession(make_console_account(actor.name), "token")
     response = await fetch_public_page(PublicPages(actor.world.app.engine, ""), address, session)
-    if response.is_redirect:
+    if "Location" in response.headers:
         return await fetch_response_as(actor, response.headers["Location"])
-    assert response.status_code == 200, address
+    assert response.status == 200, address
     return response
 
 
@@ -253,7 +268,7 @@ class WebClient:
     async def get(self, url: str, method: str = "GET", **headers: str) -> WebPage:
         """Fetch a page by path or absolute URL, following redirects."""
         async with self.http.request(method, self._make_absolute(url), headers=headers) as response:
-            return WebPage(response.status, await response.text(), response.headers, str(response.url))
+            return await read_response(response)
 
     async def click(self, label: str, page: WebPage, /, *, expect: str = "success", **fields: str) -> WebPage:
         """Follow the link with a label on a page, or else submit that button's form with `fields` added.
@@ -270,7 +285,7 @@ class WebClient:
     async def post(self, url: str, data: Mapping[str, str], *, expect: str = "success", **headers: str) -> WebPage:
         """Post form data, and wait for the background work that it causes. `check_status` describes `expect`."""
         async with self.http.post(self._make_absolute(url), data=data, headers=headers) as response:
-            page = WebPage(response.status, await response.text(), response.headers, str(response.url))
+            page = await read_response(response)
         await self.site.run_pending()
         check_status(expect, page.status, url, page.visible_text)
         return page

@@ -103,7 +103,7 @@ async def test_reference_page_loads_only_local_files(site: Site) -> None:
     client = site.make_client()
     page = await client.get("/api/docs")
     assert "script-src 'self'" in page.headers["Content-Security-Policy"]
-    for path in re.findall(r'<(?:script|link) [^>]*?(?:src|href)="([^"]+)"', page.text):
+    for path in (*page.dom.list_attributes("script", "src"), *page.dom.list_attributes("link", "href")):
         assert path.startswith("/")
         assert (await client.get(path)).status == 200, path
 

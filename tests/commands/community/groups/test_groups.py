@@ -15,6 +15,7 @@ from storage.session import UnitOfWork
 from tests.support.harness import Actor, Expectation, InteractionResult, World
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group
 from tests.support.scenarios.new_groups import get_main_group_id
+from tests.support.web.dom import parse_html
 from tests.support.web.site import fetch_public_page
 
 DEFAULT_STAKEHOLDERS = ["government", "private sector", "civil society", "technical community"]
@@ -360,5 +361,5 @@ async def test_public_groups_are_paginated(world: World) -> None:
         (await fetch_public_page(pages, f"/?{urlencode(query)}")).text
         for query in ({}, {"cursor": "11"}, {"cursor": "x"})
     ]
-    assert 'href="/?cursor=11"' in first_page, "the id of Tea20"
+    assert "/?cursor=11" in parse_html(first_page).hrefs, "the id of Tea20"
     assert ["Tea21" in first_page, "Tea21" in second_page, "Tea21" in invalid_page] == [False, True, False]

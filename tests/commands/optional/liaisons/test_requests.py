@@ -397,7 +397,7 @@ async def test_icann_government_advice_statistics_are_reproduced(world: World) -
     for address in ("governments", "board"):
         listed = " ".join((await read_public_page(world, address, "liaison list")).split())
         assert f"38 open requests. {totals}" in listed
-        overview = (await fetch_public_page(pages, f"/{address}")).text
+        overview = (await fetch_public_page(pages, f"/{address}")).visible_text
         assert "38 open requests." in overview
         assert totals in overview
 
