@@ -46,7 +46,7 @@ class Inbox(SinglePage[InboxItem]):
 
     def find_next_item(self, current_id: str) -> InboxItem | None:
         """Return the most urgent item that asks for something, apart from those about the subject `current_id`."""
-        return next((item for item in self.items if not item.is_informational and item.subject_id != current_id), None)
+        return next((item for item in self.requests if item.subject_id != current_id), None)
 
 
 class JoinedGroup(Schema):
