@@ -3,14 +3,26 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
+from typing import Any, TypeVar, cast
+from zoneinfo import ZoneInfo
 
 import pytest
 
 from adapters.web.views.chart_geometry import LineChart, StackedChart, TrendChart
 from bot.blocks import Tone
+from bot.domain.schemas import Schema, StakeholderGroupRef
 from commands.action_items.schemas import Urgency
 from commands.digests.schemas import DigestResult, DigestVotes
 from commands.optional.reports.schemas import ActivityShares, Balance
+from commands.reminders.schemas import ReminderSchedule, ScheduledReminder
+from commands.rotation.schemas import Rotation, TurnShare
+
+S = TypeVar("S", bound=Schema)
+
+
+def make_partial(schema: type[S], **fields: Any) -> S:
+    """Make a schema with only the fields that a calculation reads."""
+    return cast(S, schema.model_construct(**fields))
 
 
 def test_line_chart_breaks_at_an_unknown_value() -> None:
@@ -55,3 +67,30 @@ def test_digest_counts_every_choice_before_the_objection_as_in_favour() -> None:
         by_stakeholder_group=[row],
     )
     assert result.count_by_side(row) == {"in_favour": 5, "against": 3, "neutral": 2, "absent": 2}
+
+
+@pytest.mark.parametrize(
+    ("counts", "ungrouped", "equal_share", "scale"),
+    [
+        pytest.param([], None, 0, 0, id="no stakeholder groups"),
+        pytest.param([4, 2], None, 3, 6, id="an equal share is half a bar"),
+        pytest.param([5, 1], 0, 2, 5, id="ungrouped members count before their first turn"),
+    ],
+)
+def test_equal_share_of_turns(counts: list[int], ungrouped: int | None, equal_share: float, scale: float) -> None:
+    shares = [
+        TurnShare(stakeholder_group=StakeholderGroupRef(id=index, name=str(index), position=index), turn_count=count)
+        for index, count in enumerate(counts)
+    ]
+    rotation = make_partial(Rotation, shares=shares, turn_count_without_stakeholder_group=ungrouped)
+    assert (rotation.equal_share, rotation.share_scale) == (equal_share, scale)
+
+
+def test_next_seven_days_end_at_the_readers_midnight() -> None:
+    now = datetime(2027, 3, 1, 9, tzinfo=ZoneInfo("Asia/Tokyo"))
+    midnight = datetime(2027, 3, 7, 15, tzinfo=UTC)
+    sent = make_partial(ScheduledReminder, sent_at=now, due_at=midnight)
+    soon = make_partial(ScheduledReminder, sent_at=None, due_at=midnight - timedelta(minutes=1))
+    later = make_partial(ScheduledReminder, sent_at=None, due_at=midnight)
+    schedule = make_partial(ReminderSchedule, items=[sent, soon, later])
+    assert schedule.group_by_period(now) == [("due", [sent]), ("soon", [soon]), ("later", [later])]
