@@ -5,6 +5,10 @@ from __future__ import annotations
 import pytest
 
 from adapters.common.html.markdown import render_markdown
+from adapters.email.gateway import OutgoingEmail, render_email
+from bot.blocks import Quote
+from bot.contracts.interactions import UserLocale
+from bot.i18n import verbatim_text
 from commands.integrations.email_replies.views import disable_links, make_text_excerpt
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.dom import parse_html
@@ -24,6 +28,20 @@ async def test_background_is_markdown_but_options_are_not(site: Site) -> None:
         assert dom.select("a", text="the plan")
         assert "the plan (docs.example.org)." in dom.text
         assert not dom.select("em")
+
+
+def test_only_code_blocks_keep_their_indentation() -> None:
+    code = Quote(verbatim_text("```\nquorum:\n  percent: 50\n```"), is_markdown=True)
+    email = OutgoingEmail(
+        recipient_address="ana@example.org",
+        subject="Rules",
+        blocks=[code],
+        locale=UserLocale(),
+        button_label=None,
+        button_url="",
+    )
+    _, html = render_email(email, "Rules")
+    assert [line for line in html.splitlines() if line.startswith(" ")] == ["  percent: 50"]
 
 
 @pytest.mark.parametrize("rest", ["Run **three field pilots** soon.", "## Plan\n\nRun three pilots."])
