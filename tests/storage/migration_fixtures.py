@@ -1,7 +1,8 @@
-"""Databases with rows in every table, and trial migrations."""
+"""Databases with rows in every table, the saved data of releases, and trial migrations."""
 
 from __future__ import annotations
 
+import json
 import shutil
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -9,6 +10,7 @@ from typing import Any
 
 import pytest
 import sqlalchemy as sa
+from alembic import command
 
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
@@ -24,11 +26,13 @@ from storage.members.invitations import InviteeEmail
 from storage.services import outages, retention, sent_emails
 from storage.services.copy import copy_database
 from storage.services.database_vault import DatabaseVault
+from storage.services.migrate import make_alembic_config
 from tests.support.docs import new_features
 from tests.support.harness import World
 from tests.support.scenarios.linked_accounts import add_linked_account, request_link_code
 
 FILLING_SCRIPT = Path(__file__).with_name("filled.play")
+DATA_DIR = Path(__file__).parents[1] / "data"
 
 
 async def fill_database(path: Path) -> datetime:
@@ -101,6 +105,32 @@ def load_filled_file(path: Path, url: str) -> Database:
     else:
         shutil.copyfile(path, database.path)
     return database
+
+
+# The data of releases
+
+
+def load_saved_database(database: Database, folder: Path) -> None:
+    """Give an empty database the schema and the rows of a release, without using today's models."""
+    tables = json.loads((folder / "database.json").read_bytes())
+    _, (version,) = tables.pop("alembic_version")
+    with database.begin_schema_change() as connection:
+        command.upgrade(make_alembic_config(connection), version)
+        for table, _ in sa.inspect(connection).get_sorted_table_and_fkc_names():
+            if table and table in tables:
+                _insert_rows(connection, table, *tables[table])
+
+
+def _insert_rows(connection: sa.Connection, table: str, columns: list[str], *rows: list[Any]) -> None:
+    """Insert values as SQLite stored them. PostgreSQL reads each text as the type of its column."""
+    is_sqlite = connection.dialect.name == "sqlite"
+    names = ", ".join(f'"{column}"' for column in columns)
+    marks = ", ".join(["?" if is_sqlite else "%s"] * len(columns))
+    values = [tuple(value if is_sqlite or value is None else str(value) for value in row) for row in rows]
+    connection.exec_driver_sql(f'INSERT INTO "{table}" ({names}) VALUES ({marks})', values)
+    if not is_sqlite and "id" in columns and isinstance(rows[0][columns.index("id")], int):
+        sequence = f"""pg_get_serial_sequence('"{table}"', 'id')"""
+        connection.exec_driver_sql(f'SELECT setval({sequence}, max(id)) FROM "{table}"')
 
 
 # Trial migrations

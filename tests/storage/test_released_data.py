@@ -16,6 +16,13 @@ Version 0.5.0 wrote `tests/data/0.5.0`, which has what it stores differently: th
 an entered vote, a turn of R-1 that moved for a stand-in, and the links of Kaja's invitation and of her email about P-2.
 Its folder `meetings` has the series "Call", in progress, whose next meeting was edited, cancelled, restored and edited
 again. It also has the series "Board", whose first meeting is cancelled, and a single meeting.
+
+Each release since 0.5.0 wrote a folder `monsoon`, with the database, a backup and an export of a group that has:
+
+- two weekly rotations. The next facilitator has accepted, and the next scribe has been asked;
+- the weekly meeting "Plenary" at the office, with the budget on the agenda of M-2;
+- P-1, in which Ana has voted Yes;
+- P-2, a secret ballot in which Ana and Ben have chosen Accra. It was opened after the export.
 """
 
 from __future__ import annotations
@@ -29,8 +36,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import sqlalchemy as sa
-from alembic import command
 
 from bot.app.restore import restore_backup, stage_backup
 from bot.contracts.interactions import RequestSource
@@ -38,17 +43,21 @@ from bot.framework.payloads import decode_payload
 from bot.system import VirtualClock
 from storage.db.database import MIGRATIONS_DIR, Database
 from storage.optional.meetings import meetings
+from storage.rotation import turns
 from storage.services.group_export import import_group
-from storage.services.migrate import make_alembic_config, migrate_database
+from storage.services.migrate import migrate_database
+from tests.storage.migration_fixtures import DATA_DIR, load_saved_database
 from tests.support.database.verification import assert_verified
-from tests.support.harness import Actor
+from tests.support.harness import Actor, World
 from tests.support.scenarios.rotations import list_turn_holders
 from tests.support.scenarios.web_sessions import NEEDS_SESSION, sign_in
 from tests.support.web.site import WebPage, open_site
 
-SAVED_DATA = Path(__file__).parents[1] / "data/0.4.0"
+FIRST_RELEASE = DATA_DIR / "0.4.0"
+MONSOON_VERSIONS = ("0.5.0",)
 RELEASED_MIGRATIONS = {"0016_create_the_schema.py": "2e839807dc67c728801cf79dd838a38d45a95fbb89bcc91b73310aceac73f0d1"}
 """The SHA-256 checksum of each migration that has been released."""
+NEW_SECRET_KEY = "the-key-of-the-server-to-which-the-group-moves"
 TRANSFER_KEY = "key-Fj_GiSaYCRFa4osUZScITA"
 EXPORTED_AUDIT_HEAD = "26-385f0141f561e9a77c85e5fb8a60dcaf9f60ab642a7d20482e27d0c0c01d066f"
 
@@ -62,17 +71,10 @@ def test_released_migrations_never_change() -> None:
 @pytest.mark.ci
 @pytest.mark.postgres
 async def test_backup_of_0_4_0_is_restored(empty_database_url: str, tmp_path: Path) -> None:
-    sent = json.loads((SAVED_DATA / "sent.json").read_bytes())
+    sent = json.loads((FIRST_RELEASE / "sent.json").read_bytes())
     now = datetime.fromisoformat(sent["saved_at"]) + timedelta(days=1)
-    database = Database(empty_database_url)
 
-    if database.is_sqlite:
-        with stage_backup(unpack_saved_file("backup.db", tmp_path), database, tmp_path / "replaced") as url:
-            await restore_backup(url, None, VirtualClock(now))
-    else:
-        load_saved_database(database)  # PostgreSQL's backup is a dump of these rows.
-        migrate_database(database, now)
-        await restore_backup(empty_database_url, None, VirtualClock(now))
+    await restore_saved_backup(FIRST_RELEASE, empty_database_url, now, tmp_path)
 
     async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
         ben, cleo = site.world.get_actors("ben", "cleo")
@@ -87,19 +89,17 @@ async def test_backup_of_0_4_0_is_restored(empty_database_url: str, tmp_path: Pa
 @pytest.mark.ci
 @pytest.mark.postgres
 async def test_export_of_0_4_0_is_imported(empty_database_url: str, tmp_path: Path) -> None:
-    new_key = "the-key-of-the-server-to-which-the-group-moves"
-
     group = import_group(
-        unpack_saved_file("export.db", tmp_path),
+        unpack_saved_file(FIRST_RELEASE / "export.db.xz", tmp_path),
         Database(empty_database_url),
         transfer_key=TRANSFER_KEY,
-        secret_key=new_key,
+        secret_key=NEW_SECRET_KEY,
         on_progress=lambda done, total: None,
     )
 
     assert group.audit_head == EXPORTED_AUDIT_HEAD
     now = datetime.fromisoformat("2026-12-08T12:00Z")
-    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=new_key) as site:
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=NEW_SECRET_KEY) as site:
         assert "Accra. 2 votes." in (await site.world.get_actor("ben").send("/poll show P-2")).text
         week = await site.world.advance(days=7)
         assert "cleo (private sector) facilitates" in "\n".join(week.channel_posts)
@@ -109,10 +109,10 @@ async def test_export_of_0_4_0_is_imported(empty_database_url: str, tmp_path: Pa
 @pytest.mark.ci
 @pytest.mark.postgres
 async def test_work_that_began_in_0_4_0_continues(empty_database_url: str) -> None:
-    sent = json.loads((SAVED_DATA / "sent.json").read_bytes())
+    sent = json.loads((FIRST_RELEASE / "sent.json").read_bytes())
     now = datetime.fromisoformat(sent["saved_at"])
     database = Database(empty_database_url)
-    load_saved_database(database)
+    load_saved_database(database, FIRST_RELEASE)
 
     migrate_database(database, now)
 
@@ -140,11 +140,11 @@ async def test_work_that_began_in_0_4_0_continues(empty_database_url: str) -> No
 
 
 async def test_notifications_of_0_4_0_answer_their_items_and_sign_nobody_in(empty_database_url: str) -> None:
-    sent = json.loads((SAVED_DATA / "sent.json").read_bytes())
-    emails = json.loads((SAVED_DATA / "notifications.json").read_bytes())
+    sent = json.loads((FIRST_RELEASE / "sent.json").read_bytes())
+    emails = json.loads((FIRST_RELEASE / "notifications.json").read_bytes())
     now = datetime.fromisoformat(sent["saved_at"])
     database = Database(empty_database_url)
-    load_saved_database(database)
+    load_saved_database(database, FIRST_RELEASE)
     migrate_database(database, now)
 
     async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
@@ -171,7 +171,7 @@ async def test_notifications_of_0_4_0_answer_their_items_and_sign_nobody_in(empt
 @pytest.mark.ci
 @pytest.mark.postgres
 async def test_work_that_began_in_0_5_0_continues(empty_database_url: str) -> None:
-    folder = SAVED_DATA.with_name("0.5.0")
+    folder = DATA_DIR / "0.5.0"
     sent = json.loads((folder / "sent.json").read_bytes())
     now = datetime.fromisoformat(sent["saved_at"])
     database = Database(empty_database_url)
@@ -200,7 +200,7 @@ async def test_work_that_began_in_0_5_0_continues(empty_database_url: str) -> No
 async def test_series_of_0_5_0_keep_the_details_of_their_latest_meetings(empty_database_url: str) -> None:
     now = datetime.fromisoformat("2026-12-01T10:05Z")
     database = Database(empty_database_url)
-    load_saved_database(database, SAVED_DATA.with_name("0.5.0") / "meetings")
+    load_saved_database(database, DATA_DIR / "0.5.0/meetings")
 
     migrate_database(database, now)
 
@@ -219,36 +219,99 @@ async def test_series_of_0_5_0_keep_the_details_of_their_latest_meetings(empty_d
         await assert_verified(site.world)
 
 
+@pytest.mark.ci
+@pytest.mark.postgres
+@pytest.mark.parametrize("version", MONSOON_VERSIONS)
+async def test_turns_meetings_and_polls_continue_after_an_upgrade(version: str, empty_database_url: str) -> None:
+    folder = DATA_DIR / version / "monsoon"
+    sent = json.loads((folder / "sent.json").read_bytes())
+    now = datetime.fromisoformat(sent["saved_at"])
+    database = Database(empty_database_url)
+    load_saved_database(database, folder)
+
+    migrate_database(database, now)
+
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
+        await assert_monsoon_continues(site.world, sent)
+        assert "Accra. 2 votes." in (await site.world.get_actor("ana").send("/poll show P-2")).text
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+@pytest.mark.parametrize("version", MONSOON_VERSIONS)
+async def test_backup_of_a_later_release_is_restored(version: str, empty_database_url: str, tmp_path: Path) -> None:
+    folder = DATA_DIR / version / "monsoon"
+    sent = json.loads((folder / "sent.json").read_bytes())
+    now = datetime.fromisoformat(sent["saved_at"])
+
+    await restore_saved_backup(folder, empty_database_url, now, tmp_path)
+
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
+        await assert_monsoon_continues(site.world, sent)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+@pytest.mark.parametrize("version", MONSOON_VERSIONS)
+async def test_export_of_a_later_release_is_imported(version: str, empty_database_url: str, tmp_path: Path) -> None:
+    folder = DATA_DIR / version / "monsoon"
+    sent = json.loads((folder / "sent.json").read_bytes())
+    now = datetime.fromisoformat(sent["saved_at"])
+
+    group = import_group(
+        unpack_saved_file(folder / "export.db.xz", tmp_path),
+        Database(empty_database_url),
+        transfer_key=sent["transfer_key"],
+        secret_key=NEW_SECRET_KEY,
+        on_progress=lambda done, total: None,
+    )
+
+    assert group.audit_head == sent["exported_audit_head"]
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=NEW_SECRET_KEY) as site:
+        await assert_monsoon_continues(site.world, sent)
+
+
+async def assert_monsoon_continues(world: World, sent: dict[str, Any]) -> None:
+    """Click the saved buttons, and check the turns, the meetings and P-1 a week later."""
+    ben, next_scribe = world.get_actors("ben", sent["scribes"][1])
+    await click_button(ben, sent["yes_button"])
+    await click_button(next_scribe, sent["accept_button"])
+    assert "Budget" in (await ben.send("/meeting show M-2")).text
+    holders = await world.read_db(lambda tx: [turns.list_for_rotation(tx, number)[1].holders for number in (1, 2)])
+    assert [holder.state for (holder,) in holders] == [turns.AssigneeStatus.CONFIRMED] * 2
+
+    await world.advance(days=7)
+
+    # An upgrade may change the later turns, which nobody has been offered.
+    assert (await list_turn_holders(world, 1))[:2] == sent["facilitators"][:2]
+    assert (await list_turn_holders(world, 2))[:2] == sent["scribes"][:2]
+    (meeting,) = await world.read_db(lambda tx: meetings.list_upcoming(tx, 1, 10))
+    assert (meeting.short_id, meeting.title, meeting.link) == ("M-3", "Plenary", "Office")
+    result = (await ben.send("/poll show P-1")).text
+    assert "Government: 1 yes" in result
+    assert "Private sector: 1 yes" in result
+    await assert_verified(world)
+
+
 async def click_button(actor: Actor, payload: str) -> None:
     path, arguments = decode_payload(payload)
     click = replace(actor.make_request(""), source=RequestSource.CLICK, path=path, arguments=arguments)
     await actor.submit_request(click)
 
 
-def unpack_saved_file(name: str, folder: Path) -> Path:
-    file = folder / name
-    file.write_bytes(lzma.decompress((SAVED_DATA / f"{name}.xz").read_bytes()))
+async def restore_saved_backup(folder: Path, url: str, now: datetime, tmp_path: Path) -> None:
+    database = Database(url)
+    if database.is_sqlite:
+        backup = unpack_saved_file(folder / "backup.db.xz", tmp_path)
+        with stage_backup(backup, database, tmp_path / "replaced") as staged_url:
+            await restore_backup(staged_url, None, VirtualClock(now))
+    else:
+        load_saved_database(database, folder)  # PostgreSQL's backup is a dump of these rows.
+        migrate_database(database, now)
+        await restore_backup(url, None, VirtualClock(now))
+
+
+def unpack_saved_file(archive: Path, folder: Path) -> Path:
+    file = folder / archive.stem
+    file.write_bytes(lzma.decompress(archive.read_bytes()))
     return file
-
-
-def load_saved_database(database: Database, folder: Path = SAVED_DATA) -> None:
-    """Give an empty database the schema and the rows of a release, without using today's models."""
-    tables = json.loads((folder / "database.json").read_bytes())
-    _, (version,) = tables.pop("alembic_version")
-    with database.begin_schema_change() as connection:
-        command.upgrade(make_alembic_config(connection), version)
-        for table, _ in sa.inspect(connection).get_sorted_table_and_fkc_names():
-            if table and table in tables:
-                insert_rows(connection, table, *tables[table])
-
-
-def insert_rows(connection: sa.Connection, table: str, columns: list[str], *rows: list[Any]) -> None:
-    """Insert values as SQLite stored them. PostgreSQL reads each text as the type of its column."""
-    is_sqlite = connection.dialect.name == "sqlite"
-    names = ", ".join(f'"{column}"' for column in columns)
-    marks = ", ".join(["?" if is_sqlite else "%s"] * len(columns))
-    values = [tuple(value if is_sqlite or value is None else str(value) for value in row) for row in rows]
-    connection.exec_driver_sql(f'INSERT INTO "{table}" ({names}) VALUES ({marks})', values)
-    if not is_sqlite and "id" in columns and isinstance(rows[0][columns.index("id")], int):
-        sequence = f"""pg_get_serial_sequence('"{table}"', 'id')"""
-        connection.exec_driver_sql(f'SELECT setval({sequence}, max(id)) FROM "{table}"')
