@@ -6,6 +6,7 @@ A migration never writes to the audit log, which would then vouch for rows that 
 
 from __future__ import annotations
 
+import glob
 from collections.abc import Callable
 from datetime import datetime
 from pathlib import Path
@@ -75,6 +76,9 @@ def create_migration_backup(database: Database, now: datetime) -> Path | None:
     path = database.path
     if path is None:
         return None
+    # A killed attempt leaves its unfinished copy, which can still have the keys of secret ballots.
+    for leftover in path.parent.glob(f"{glob.escape(path.stem)}-[0-9][0-9][0-9][0-9]-*.backup*.part*"):
+        leftover.unlink()
     destination = _make_unique_path(
         path.with_name(f"{path.stem}-{database.read_schema_version()}-{now:%Y%m%d-%H%M%S}.backup{path.suffix}")
     )
