@@ -23,6 +23,9 @@ Each release since 0.5.0 wrote a folder `monsoon`, with the database, a backup a
 - the weekly meeting "Plenary" at the office, with the budget on the agenda of M-2;
 - P-1, in which Ana has voted Yes;
 - P-2, a secret ballot in which Ana and Ben have chosen Accra. It was opened after the export.
+
+In 0.6.0, the facilitators' stakeholder groups have an order, and M-2 has its own place, chair and note-taker. Eve is a
+non-voting member. Kaja has voted No by a link, and her receipt waits for the mail server.
 """
 
 from __future__ import annotations
@@ -54,8 +57,13 @@ from tests.support.scenarios.web_sessions import NEEDS_SESSION, sign_in
 from tests.support.web.site import WebPage, open_site
 
 FIRST_RELEASE = DATA_DIR / "0.4.0"
-MONSOON_VERSIONS = ("0.5.0",)
-RELEASED_MIGRATIONS = {"0016_create_the_schema.py": "2e839807dc67c728801cf79dd838a38d45a95fbb89bcc91b73310aceac73f0d1"}
+MONSOON_VERSIONS = ("0.5.0", "0.6.0")
+RELEASED_MIGRATIONS = {
+    "0016_create_the_schema.py": "2e839807dc67c728801cf79dd838a38d45a95fbb89bcc91b73310aceac73f0d1",
+    "0017_keep_the_order_of_stakeholder_groups.py": "f8dc9b571b95bbd254535ce7c1ca4c9f49003588e0f72b7ec3a0d243a83dbc8a",
+    "0018_queue_the_receipts_of_links.py": "d853e32b03f2628ea8ec2cd8d728bc7f158ad9573784ac56836405efd8298ecb",
+    "0019_give_meeting_series_their_own_details.py": "6c66e321840681c7587f9748747dcb03677cc644e13217b3886cbc2f265b243f",
+}
 """The SHA-256 checksum of each migration that has been released."""
 NEW_SECRET_KEY = "the-key-of-the-server-to-which-the-group-moves"
 TRANSFER_KEY = "key-Fj_GiSaYCRFa4osUZScITA"
@@ -269,6 +277,29 @@ async def test_export_of_a_later_release_is_imported(version: str, empty_databas
     assert group.audit_head == sent["exported_audit_head"]
     async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=NEW_SECRET_KEY) as site:
         await assert_monsoon_continues(site.world, sent)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_receipt_chair_and_listed_order_of_0_6_0_are_kept(empty_database_url: str) -> None:
+    folder = DATA_DIR / "0.6.0/monsoon"
+    sent = json.loads((folder / "sent.json").read_bytes())
+    now = datetime.fromisoformat(sent["saved_at"])
+    database = Database(empty_database_url)
+    load_saved_database(database, folder)
+
+    migrate_database(database, now)
+
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
+        await site.world.advance(hours=1)
+        subjects = [email["Subject"] for email in site.mail_server.take_emails()]
+        assert "Your vote was recorded: Publish the report?" in subjects
+
+        (meeting,) = await site.world.read_db(lambda tx: meetings.list_upcoming(tx, 1, 10))
+        assert (meeting.link, meeting.chair_number, meeting.note_taker_number) == ("Hotel", 2, 3)
+
+        await site.world.advance(days=14)
+        assert await list_turn_holders(site.world) == [*sent["facilitators"], "ben", "cleo"]
 
 
 async def assert_monsoon_continues(world: World, sent: dict[str, Any]) -> None:
