@@ -26,7 +26,7 @@ from tests.support.web.dom import parse_html
 
 OTHER_LANGUAGES = [language for language in list_languages() if language not in SCENARIO_LANGUAGES]
 NON_PROSE = re.compile(r"https?://\S+|\w+\.json")
-"""The untranslated parts of a page: styles, code, the language menu, tags, URLs, file names and entities."""
+"""The untranslated parts of a page's text: URLs and file names."""
 WORD = re.compile(r"[^\W\d_]+")
 
 

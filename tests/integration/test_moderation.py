@@ -35,7 +35,7 @@ async def add_note(ana: Actor, ben: Actor) -> None:
 async def read_everywhere(reader: Actor) -> str:
     """Return the action item in chat, on its page and as JSON, with the digest and the inbox."""
     texts = [(await reader.send(line)).text for line in ("/action show A-1", "/digest show", "/inbox")]
-    texts += [(await fetch_response_as(reader, path)).text for path in ("/tea/A-1", "/tea/A-1.json")]
+    texts += [(await fetch_response_as(reader, path)).all_text for path in ("/tea/A-1", "/tea/A-1.json")]
     return "\n".join(texts)
 
 

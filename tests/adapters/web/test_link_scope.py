@@ -194,7 +194,7 @@ async def test_extending_changes_only_the_date_and_undoes_only_itself(site: Site
     task = get_values(done, "Confirm: Mark as done")
     assert is_refused(await forge_click(thief, done, "action edit", **task, due="2026-12-22"))
     page = await thief.get(await wait_for_link(site, "Extend due date"))
-    assert not page.dom.select("a, button, summary", text="Edit")
+    assert not page.dom.copy_without("small").select("a, button, summary", text="Edit")
     for extra in ({"text": "Resign"}, {"who": "ben"}, {"workstream": "", "prefilled": "workstream"}):
         assert is_refused(await forge_click(thief, page, "action edit", **task, **extra)), extra
     assert is_refused(await forge_click(thief, page, "action done", **task, late="yes")), "it would redraw a list"

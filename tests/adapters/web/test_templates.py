@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from xml.etree import ElementTree as ET
 
 import pytest
+from jinja2 import nodes
 
 from adapters.common.html.markdown import render_markdown
 from adapters.common.html.markup import PageMarkup
@@ -19,14 +19,46 @@ from bot.i18n import Badge, Quoted, Text
 from tests.support.web.dom import parse_html
 
 
+def list_rich_texts_in_attributes(source: str) -> list[int]:
+    """Return the line of each translated text that a template puts in an attribute without the `plain` filter."""
+    lines = []
+    markup = ""
+    for output in TEMPLATES.parse(source).find_all(nodes.Output):
+        for node in output.nodes:
+            if isinstance(node, nodes.TemplateData):
+                markup += node.data
+                continue
+            is_in_attribute = markup.rpartition('"')[0].endswith("=")
+            if is_in_attribute and has_rich_text(node):
+                lines.append(node.lineno)
+            markup += "value"
+    return lines
+
+
+def has_rich_text(expression: nodes.Node) -> bool:
+    match expression:
+        case nodes.Filter(name="plain"):
+            return False
+        case nodes.Name(name="_" | "ngettext" | "pgettext"):
+            return True
+        case _:
+            return any(map(has_rich_text, expression.iter_child_nodes()))
+
+
+@pytest.mark.parametrize(
+    "value", ['{{ _("Tea") }}', '{{- _(\n"Tea"\n) }}', '1. {% if x %}{{ x or _("Tea") }}{% endif %}']
+)
+def test_rich_text_in_an_attribute_is_found_however_it_is_written(value: str) -> None:
+    assert list_rich_texts_in_attributes(f'<p title="{value}">{value}</p>') == [1]
+
+
 def test_templates_compile_and_use_plain_texts_in_attributes() -> None:
     """A text can contain tags, such as a link, which would end an attribute."""
     assert TEMPLATES.loader is not None
     for name in TEMPLATES.list_templates():
         TEMPLATES.get_template(name)
         source = TEMPLATES.loader.get_source(TEMPLATES, name)[0]
-        texts = re.findall(r'="\{\{ ((?:_|ngettext)\(.*?) \}\}', source)
-        assert [text for text in texts if not text.endswith("|plain")] == [], name
+        assert list_rich_texts_in_attributes(source) == [], name
 
 
 @pytest.mark.parametrize(
