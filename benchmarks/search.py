@@ -41,6 +41,6 @@ async def _measure_pages(directory: Path) -> list[float]:
         for address in addresses:
             with timings[address].measure():
                 response = await fetch_public_page(pages, address, session)
-            response.raise_for_status()
+            assert response.status == 200
     await world.simulation.close()
     return [median(timings[address].cpu) for address in addresses]

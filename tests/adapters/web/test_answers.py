@@ -32,7 +32,7 @@ async def test_email_opens_the_page_which_keeps_too_long_an_answer(site: Site, a
     form = await client.click("Post answer", page, expect="any", **{"f-text": "x" * 2001})
     assert "x" * 2001 in form.dom.field_values
     await client.click("Post answer", form, **{"f-text": "<b>Maps</b>"})
-    assert "<b>Maps" in (await amina.get(PAGE)).visible_text
+    assert (await amina.get(PAGE)).dom.select("p", text="<b>Maps</b>")
 
 
 @pytest.mark.parametrize("days", [0, 8])
