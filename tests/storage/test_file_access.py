@@ -1,5 +1,6 @@
 """A database whose files this user cannot open, as after a restore by root."""
 
+import errno
 import os
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -33,3 +34,26 @@ def test_error_names_the_file(folder: Path, name: str, open_database: Callable[[
         open_database(Database(f"sqlite:///{folder}/convenor.db"))
 
     assert raised.value.kind is StorageErrorKind.READ_ONLY
+
+
+@pytest.mark.parametrize("name", ["convenor.db", "data/convenor.db"])
+def test_error_names_the_closed_directory(folder: Path, name: str) -> None:
+    (folder / "closed").mkdir(0o600)
+
+    with pytest.raises(StorageError, match=f"{folder}/closed "):
+        Database(f"sqlite:///{folder}/closed/{name}")
+
+
+def test_file_that_cannot_be_made_private_is_refused(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Root has tried `chmod 666` instead of `chown`. Only root could create such a file for this test."""
+
+    def refuse_chmod(path: Path, *_arguments: object, **_options: object) -> None:
+        raise PermissionError(errno.EPERM, "Operation not permitted", str(path))
+
+    file = folder / "convenor.db"
+    file.touch()
+    file.chmod(0o666)
+    monkeypatch.setattr(os, "chmod", refuse_chmod)
+
+    with pytest.raises(StorageError, match="chown"):
+        Database(f"sqlite:///{file}").acquire_lock()
