@@ -6,7 +6,7 @@ A migration never writes to the audit log, which would then vouch for rows that 
 
 from __future__ import annotations
 
-import glob
+import re
 from collections.abc import Callable
 from datetime import datetime
 from pathlib import Path
@@ -76,14 +76,20 @@ def create_migration_backup(database: Database, now: datetime) -> Path | None:
     path = database.path
     if path is None:
         return None
-    # A killed attempt leaves its unfinished copy, which can still have the keys of secret ballots.
-    for leftover in path.parent.glob(f"{glob.escape(path.stem)}-[0-9][0-9][0-9][0-9]-*.backup*.part*"):
-        leftover.unlink()
+    _delete_unfinished_backups(path)
     destination = _make_unique_path(
         path.with_name(f"{path.stem}-{database.read_schema_version()}-{now:%Y%m%d-%H%M%S}.backup{path.suffix}")
     )
     create_backup(database, destination, now)
     return destination
+
+
+def _delete_unfinished_backups(path: Path) -> None:
+    """Delete the copies that killed migrations of a database left, which can still have the keys of secret ballots."""
+    backup_name = re.escape(path.stem) + r"-\d{4}-\d{8}-\d{6}\.backup(~\d+)?" + re.escape(path.suffix)
+    for file in path.parent.iterdir():
+        if re.fullmatch(rf"{backup_name}\.part(-journal|-wal|-shm)?", file.name):
+            file.unlink()
 
 
 def _make_unique_path(path: Path) -> Path:

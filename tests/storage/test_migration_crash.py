@@ -100,3 +100,20 @@ def test_next_attempt_deletes_the_ballot_key_that_a_killed_backup_left(tmp_path:
     migrate_database(database, START + timedelta(minutes=1))
 
     assert [file.name for file in tmp_path.iterdir() if key in file.read_bytes()] == ["convenor.db"]
+
+
+def test_migration_keeps_files_that_only_resemble_its_unfinished_backup(tmp_path: Path) -> None:
+    database = Database(f"sqlite:///{tmp_path / 'convenor.db'}")
+    load_saved_database(database, SAVED_GROUP)
+    names = {
+        "convenor-0016-20261201-090000.backup.db",
+        "convenor-0016-20261201-090000.backup.db.part01",  # a piece from `split`
+        "convenor-2026-12-01.backup.db.part",  # the operator's own backup, in progress
+        "convenor-2026-0016-20261201-090000.backup.db.part",  # a migration of convenor-2026.db
+    }
+    for name in names:
+        (tmp_path / name).touch()
+
+    migrate_database(database, START)
+
+    assert names <= {file.name for file in tmp_path.iterdir()}
