@@ -145,7 +145,7 @@ async def test_members_find_the_reasons_of_visible_votes(site: Site) -> None:
     assert "/tea/P-2/votes" in (await client.get("/tea/search?q=suit")).dom.hrefs
     assert "They suit oolong" in (await client.get("/tea/P-2/votes")).visible_text
 
-    await ana.send('/poll open "Milk?" method:consent')
+    await ana.send('/poll open "Milk?" method:consent binding:no votes:open')
     await ben.send('/vote P-3 object reason:"It spoils oolong"')
     assert "Reason given" not in (await client.get("/tea/search?q=spoils")).all_text
     await ben.send("/privacy erase confirmed:yes")
