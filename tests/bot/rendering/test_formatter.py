@@ -35,6 +35,8 @@ INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 END_OF_DAY = INSTANT.replace(hour=23, minute=59)
 ENGLISH = UserLocale("en", "UTC")
 FRENCH = UserLocale("fr", "Europe/Paris")
+BADGE_BRACKETS = "⟦⟧〚〛⟬⟭〘〙〖〗⦃⦄⦅⦆｟｠⦇⦈⦋⦌⦍⦎⦏⦐⁅⁆⹕⹖⹗⹘"
+"""The brackets that are replaced, because a member could imitate a badge with them."""
 
 
 def format_plain(message: LazyText, locale: UserLocale = ENGLISH) -> str:
@@ -220,7 +222,7 @@ def test_output_has_no_control_characters_or_open_isolates(raw: str) -> None:
     formatted.encode()
 
 
-@given(st.text(st.characters(exclude_categories=["Cs", "Cc", "Cf", "Zl", "Zp"])))
+@given(st.text(st.characters(exclude_categories=["Cs", "Cc", "Cf", "Zl", "Zp"], exclude_characters=BADGE_BRACKETS)))
 def test_printable_characters_are_preserved(raw: str) -> None:
     assert format_plain(verbatim_text(raw)).replace("\u2068", "").replace("\u2069", "") == raw
 
