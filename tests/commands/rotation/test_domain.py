@@ -282,6 +282,15 @@ def test_accepting_planned_turns_changes_no_holder(sizes: list[int], seed: str, 
     assert [assigned.holders for assigned in plan_turns(people, options, [], turns)] == holders
 
 
+def test_second_holder_keeps_a_turn_although_the_first_holders_region_is_due_again() -> None:
+    people = [member._replace(region=region) for member, region in zip(make_pool(4), "aabb", strict=True)]
+    first, _, second, earlier = (member.as_turn_holder for member in people)
+    past = [PastTurn(START - WEEK, (earlier,))]
+    turn = FutureTurn(starts_at=START, holders=(first, second), shown_holders=(first, second))
+    (assigned,) = plan_turns(people, OrderOptions(holders_per_turn=2), past, [turn])
+    assert assigned.holders == (first, second)
+
+
 def make_disturbed_plan(random: Random) -> tuple[list[PoolMember], OrderOptions, list[FutureTurn]]:
     """Build a rotation of any kind, with absences, in which some turns are fixed and anybody is shown."""
     people = [
