@@ -187,5 +187,8 @@ def release_shown_holders(turn: Turn, now: datetime) -> None:
     """Empty a turn that is only planned. Its holders keep a claim to it, in case the change is undone."""
     claims = {row.participant_number: row for row in list_earlier_claims(turn, now)}
     for holder in turn.holders:
-        claims.setdefault(holder.participant_number, holder).set_state(AssigneeStatus.REPLANNED, now)
+        claims.setdefault(holder.participant_number, holder)
+    # The claims expire together. A weaker one that lasted longer would take the turn from whoever has got it back.
+    for claim in claims.values():
+        claim.set_state(AssigneeStatus.REPLANNED, now)
     turn.assignments = list(claims.values())
