@@ -15,6 +15,7 @@ from bot.addresses import ChannelRef
 from bot.dates.series import find_break
 from bot.dates.timezones import move_local_time, to_local_date
 from bot.dates.units import DAY, WEEK
+from bot.domain.members import GroupProfile
 from bot.framework.calls import button_for
 from bot.framework.inbox import ONLY_VERSION, DigestTime, DueDigest, InboxItem, NotificationPolicy, Rank, RenderedDigest
 from bot.framework.summaries import SummaryContext
@@ -99,9 +100,7 @@ def list_local_items(ctx: Context) -> Iterator[InboxItem]:
         while following and following <= ctx.now:
             end = following
             following = schedule.series.find_next(end, timezone, group.holidays)
-        if end and (
-            start := _find_local_period_start(ctx, schedule, end, move_local_time(end, timezone, group.timezone))
-        ):
+        if end and (start := _find_local_period_start(ctx, schedule, group, timezone, end)):
             yield from _list_item_with_news(_make_reader(ctx, group.id, start, following or end), end, schedule, None)
 
 
@@ -115,15 +114,16 @@ def _predates_schedule(ctx: Context, schedule: DigestSchedule, end: datetime) ->
 
 
 def _find_local_period_start(
-    ctx: Context, schedule: DigestSchedule, end: datetime, group_end: datetime
+    ctx: Context, schedule: DigestSchedule, group: GroupProfile, timezone: str, end: datetime
 ) -> datetime | None:
     """Return the end of a reader's last digest, or None if this one is not to be sent.
 
     It is not sent if they have had it on another clock, or if it predates the schedule. A reader's first digest is
     sent even then, because the next would not cover its period.
 
-    `end` and `group_end` are the same hour on the reader's clock and on the group's.
+    `timezone` is the reader's, and `end` is the digest's hour on their clock.
     """
+    group_end = move_local_time(end, timezone, group.timezone)
     issues = schedules.list_issues_by_number(ctx.tx, schedule).values()
     sent_keys = _list_sent_keys(ctx.tx, ctx.person_id)
     local_ends = _parse_ends(sent_keys, schedule.group_id) - {end}
@@ -138,9 +138,16 @@ def _find_local_period_start(
     # Their first digest begins where the group's does, or at that hour on their clock if it is ahead.
     lead = max(group_end - end, timedelta())
     boundaries = (schedule.period_end, *(issue.period_start for issue in issues))
-    # A period without news leaves no issue, but something may have happened since it ended.
-    latest = schedule.period_end if schedule.period_end < end else None
-    return max((start - lead for start in boundaries if start < min(end, group_end)), default=latest)
+    start = max((boundary for boundary in boundaries if boundary < min(end, group_end)), default=None)
+    if start is None:
+        # A period without news leaves no issue, but something may have happened since it ended.
+        return schedule.period_end if schedule.period_end < end else None
+    # Downtime prolongs the group's previous period, whereas the reader's ended when it was due.
+    if schedule.series and (previous := next((issue for issue in issues if issue.period_end == start), None)):
+        since = move_local_time(previous.period_start, group.timezone, timezone)
+        if due_at := schedule.series.find_next(since, timezone, group.holidays):
+            return min(start - lead, due_at)
+    return start - lead
 
 
 def _list_item_with_news(

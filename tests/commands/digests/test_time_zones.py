@@ -24,6 +24,21 @@ async def test_digest_on_the_readers_clock_is_sent_after_days_of_downtime(world:
     assert not list_digests(await world.advance(days=7))
 
 
+@pytest.mark.parametrize("timezone", ["Asia/Tokyo", "America/Lima"])
+async def test_first_digest_has_a_result_that_was_counted_after_downtime(world: World, timezone: str) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send(f"/settings zone:{timezone}")
+    await world.advance_to(local_to_utc("UTC", 2026, 12, 5, 12, 0))
+    await open_weekly_poll(ana, "Tea?", "in 20 hours")
+    world.simulation.clock.advance(timedelta(days=3))  # From Saturday to Tuesday.
+
+    messages = [*(await world.restart()).list_dms("ana")]
+    await open_weekly_poll(ana, "Coffee?", "in 2 days")
+    messages += (await world.advance(days=14)).list_dms("ana")
+
+    assert sum("Audit log hash" in text and "Tea?\nNo result" in text for text in messages) == 1, messages
+
+
 async def test_first_digest_on_a_later_clock_is_sent_although_the_groups_was_empty(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send("/settings zone:America/Lima")
