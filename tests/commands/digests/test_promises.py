@@ -127,7 +127,7 @@ async def test_digests_add_up_to_what_happened(world: World, seed: int) -> None:
     for step in range(16):
         await act_at_random(reader, history, random, f"Matter {step:02}")
         await reader.wait(random.choice([0, 1, 2, 6]))
-    await reader.wait(45)
+    await reader.wait(63)  # The pause omits January from a monthly schedule, so even a short history needs February.
 
     assert reader.count_decisions("made") == len(history.vote_ids)
     assert reader.count_decisions("recorded") == history.record_count
