@@ -291,6 +291,14 @@ def test_second_holder_keeps_a_turn_although_the_first_holders_region_is_due_aga
     assert assigned.holders == (first, second)
 
 
+def test_third_holder_keeps_a_turn_although_the_first_holders_group_is_due_again() -> None:
+    people = make_pool(2, 2)
+    shown = tuple(member.as_turn_holder for member in people[1:])
+    turn = FutureTurn(starts_at=START, holders=shown, shown_holders=shown)
+    (assigned,) = plan_turns(people, OrderOptions(holders_per_turn=3), [], [turn])
+    assert assigned.holders == shown
+
+
 def make_disturbed_plan(random: Random) -> tuple[list[PoolMember], OrderOptions, list[FutureTurn]]:
     """Build a rotation of any kind, with absences, in which some turns are fixed and anybody is shown."""
     people = [
@@ -307,7 +315,7 @@ def make_disturbed_plan(random: Random) -> tuple[list[PoolMember], OrderOptions,
             OrderOptions(listed_groups=tuple(dict.fromkeys(member.stakeholder_id for member in people))),
         )
     )
-    options = replace(options, holders_per_turn=random.randint(1, 2))
+    options = replace(options, holders_per_turn=random.randint(1, min(3, len(people))))
     turns = []
     for week in range(8):
         holders, others = (
