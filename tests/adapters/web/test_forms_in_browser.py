@@ -96,7 +96,7 @@ async def test_times_from_two_weeks_lead_to_a_meeting(
         await journey.choose("Thu 17 Dec, 16:00")
         await page.get_by_label("Duration").select_option("90")
         await refresh_form(journey)
-        await expect(page.locator("#proposed-times li")).to_contain_text(["10:30Night for 1 member", "17:30Daytime"])
+        await expect(page.locator("#proposed-times li")).to_contain_text(["10:30 Night for 1 member", "17:30 Daytime"])
         await journey.check_page()
         await journey.press("Post poll")
         await expect(page.locator("h1")).to_have_text("December plenary")
@@ -119,7 +119,7 @@ async def test_rotation_starts_as_previewed(chair: WebClient, browser: Browser, 
         await journey.fill("First turn", "2026-12-07")
         await page.get_by_label("How often?").select_option("fortnight")
         await refresh_form(journey)
-        await expect(page.locator(".timeline thead")).to_contain_text("7 Dec21 Dec4 Jan")
+        await expect(page.locator(".timeline thead")).to_contain_text("7 Dec 21 Dec 4 Jan")
         await journey.check_page()
         cells = [page.locator(f".timeline td:nth-of-type({number}) .turn") for number in range(1, 5)]
         previewed = [await cell.inner_text() for cell in cells]

@@ -117,7 +117,7 @@ async def _fill_field(fields: Locator, value: str) -> None:
         value = parse_instant(value, UserLocale("en"), HISTORY_END, DayBoundary.START).strftime(_DATE_FORMATS[kind])
     async with _expect_refresh(field):
         if kind == "select-one":
-            option = field.locator("option:enabled", has_text=re.compile(f"^{re.escape(value)}")).first
+            option = field.locator("option:enabled", has_text=re.compile(rf"^\s*{re.escape(value)}")).first
             await field.select_option(await option.get_attribute("value"))
         else:
             await field.fill(value)
