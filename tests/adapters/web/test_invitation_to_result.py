@@ -88,6 +88,7 @@ async def test_first_facilitator_is_told_what_the_role_is_for(site: Site, browse
 async def test_email_with_several_items_has_no_button_that_needs_signing_in(site: Site, browser: Browser) -> None:
     ana, _ = await add_coordinator_without_chat(site)
     await ana.send("/member role Kaja facilitator")
+    await site.world.advance(hours=13)  # At night, the task waits for the same email.
     await ana.send('/action "Book the room" who:Kaja')
     await site.world.advance(days=2)
     async with browser.open_page(width=390) as page:
