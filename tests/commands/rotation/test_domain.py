@@ -299,6 +299,14 @@ def test_third_holder_keeps_a_turn_although_the_first_holders_group_is_due_again
     assert assigned.holders == shown
 
 
+def test_third_holder_keeps_a_turn_when_the_first_holder_leaves() -> None:
+    first, *colleagues, second, third = make_pool(3, 2)
+    shown = tuple(member.as_turn_holder for member in (first, second, third))
+    turn = FutureTurn(starts_at=START, holders=shown, shown_holders=shown)
+    (assigned,) = plan_turns([*colleagues, second, third], OrderOptions(holders_per_turn=3), [], [turn])
+    assert assigned.holders[1:] == shown[1:]
+
+
 def make_disturbed_plan(random: Random) -> tuple[list[PoolMember], OrderOptions, list[FutureTurn]]:
     """Build a rotation of any kind, with absences, in which some turns are fixed and anybody is shown."""
     people = [
