@@ -39,8 +39,8 @@ def convert_numbers_to_ids(
     """
     if any(_is_id_of(signature, token, letter) for token in tokens):
         return tokens, True
-    if signature.accepts_day and split_leading_day(tokens)[0] and not split_leading_day(tokens[1:2])[0]:
-        return tokens, True  # `apologies 9 feb` has no id, but `meeting edit 2 friday` has.
+    if signature.accepts_day and _is_first_word_part_of_day(signature, tokens):
+        return tokens, True
     takes_number = _takes_number(signature, tokens)
     unnamed = join_tokens_as_typed([token for token in tokens if not token.name])
     if signature.command.confirm.ends_entity and not takes_number and _NUMBERS.fullmatch(unnamed):
@@ -50,6 +50,15 @@ def convert_numbers_to_ids(
     if final and takes_number and not needs_id and not any(token.name for token in tokens):
         return [*tokens[:-1], make_id_token(letter, final[1])], False
     return _convert_first_number(signature, tokens, letter, needs_id=needs_id)
+
+
+def _is_first_word_part_of_day(signature: CommandSignature, tokens: Sequence[Token]) -> bool:
+    """Return whether a day needs the first word: in `apologies 9 feb`, but not in `meeting edit 2 next friday`."""
+    day, after_day = split_leading_day(tokens)
+    if not day or split_leading_day(tokens[1:2])[0]:
+        return False
+    new_date, after_date = split_leading_day(tokens[1:])
+    return not (signature.has_date_param and new_date and (not after_date or after_date == after_day))
 
 
 def _convert_first_number(

@@ -25,7 +25,7 @@ _CALENDAR_DATE: Final = rf"\b\d\d? (?:of )?{MONTH_PATTERN}\b|\b{MONTH_PATTERN} (
 _DAY_OF_MONTH: Final = r"\bthe #\d"
 _WEEKDAY: Final = rf"\b{WEEKDAY_PATTERN}\b"
 _RELATIVE_DAY: Final = r"\b(?:yesterday|today|tomorrow|overmorrow)\b"
-_CLOCK_TIME: Final = r"\d:\d\d|\d (?:[ap]m|h|oclock)\b|\bnoon\b"
+_CLOCK_TIME: Final = r"\d:\d\d|\d (?:[ap]m|h|oclock)\b|\bnoon\b|\bat \d\d?(?:\.\d\d)?$"
 _HALF_A_YEAR: Final = timedelta(days=182)
 
 

@@ -27,6 +27,7 @@ async def test_day_stands_in_for_the_id(ana: Actor) -> None:
     for line in (
         "/apologies 3 dec",
         "/apologies for thursday",
+        "/apologies thursday at 20",
         '/apologies "thursday 20:00"',
         "/apologies meeting:2026-12-03",
         "/meeting rsvp december 3rd yes",
@@ -56,6 +57,15 @@ async def test_first_day_is_the_meeting_and_the_second_its_new_time(world: World
         await ana.click("Undo")
 
 
+async def test_number_before_a_new_date_is_the_id(world: World, ana: Actor) -> None:
+    for words in ("friday", "on friday", "this friday 20:00", "4 dec 20:00", "dec 4 20:00"):
+        await ana.send(f"/meeting edit 1 {words}", expect="prompt")
+        await ana.click("Confirm")
+        assert await list_starts(world) == ["04 20:00", "12 10:00"], words
+        await ana.click("Undo")
+    await ana.send("/meeting series 1 until 31 march")
+
+
 async def test_other_dates_name_no_meeting(ana: Actor) -> None:
     for line in (
         '/agenda add "Plans for thursday"',
@@ -63,6 +73,9 @@ async def test_other_dates_name_no_meeting(ana: Actor) -> None:
         "/agenda add Thursday social | Budget",
         "/meeting edit friday",
         "/meeting edit thursday 15:00",
+        "/meeting edit thursday at 10 duration:30",
+        "/meeting postpone until friday reason:Holiday",
+        "/meeting series until 3 dec",
     ):
         assert "Which meeting" in (await ana.send(line, expect="prompt")).text, line
 
