@@ -53,12 +53,10 @@ def convert_numbers_to_ids(
 
 
 def _is_first_word_part_of_day(signature: CommandSignature, tokens: Sequence[Token]) -> bool:
-    """Return whether a day needs the first word: in `apologies 9 feb`, but not in `meeting edit 2 next friday`."""
-    day, after_day = split_leading_day(tokens)
-    if not day or split_leading_day(tokens[1:2])[0]:
-        return False
-    new_date, after_date = split_leading_day(tokens[1:])
-    return not (signature.has_date_param and new_date and (not after_date or after_date == after_day))
+    """Return whether a day needs the first word: in `apologies 9 feb`, but not in `meeting edit 2 feb 9`."""
+    day, _ = split_leading_day(tokens)
+    new_date, following = split_leading_day(tokens[1:])
+    return bool(day) and not (signature.has_date_param and new_date and not following)
 
 
 def _convert_first_number(

@@ -25,7 +25,10 @@ _CALENDAR_DATE: Final = rf"\b\d\d? (?:of )?{MONTH_PATTERN}\b|\b{MONTH_PATTERN} (
 _DAY_OF_MONTH: Final = r"\bthe #\d"
 _WEEKDAY: Final = rf"\b{WEEKDAY_PATTERN}\b"
 _RELATIVE_DAY: Final = r"\b(?:yesterday|today|tomorrow|overmorrow)\b"
-_CLOCK_TIME: Final = r"\d:\d\d|\d (?:[ap]m|h|oclock)\b|\bnoon\b|\bat \d\d?(?:\.\d\d)?$"
+_CLOCK_TIME: Final = r"\d:\d\d|\d (?:[ap]m|h|oclock)\b|\bnoon\b|\bat \d\d?(?:\.\d\d)?$| \d\d?\.(?:00|15|30|45)$"
+"""A time of day. Other numbers with a dot may be dates, as in "thursday 3.12"."""
+_BARE_HOUR: Final = rf"^\d\d? (?!(?:of|{MONTH_PATTERN}|[ap]m|h|oclock|noon)\b)"
+_HOUR_SUFFIX: Final = r"^[ap]m\b"
 _HALF_A_YEAR: Final = timedelta(days=182)
 
 
@@ -43,11 +46,16 @@ def split_leading_day(tokens: Sequence[Token]) -> tuple[Sequence[Token], Sequenc
     # `friday by a week` postpones Friday's meeting. As one date, it would be the Friday after.
     limit = next((index for index, word in enumerate(words) if word.raw == "by"), len(words))
     lengths = range(min(limit, MAX_WORDS_PER_VALUE), 0, -1)
-    ends = [length for length in lengths if is_named_day(join_tokens_as_typed(words[:length]))]
+    ends = [length for length in lengths if _is_leading_day(join_tokens_as_typed(words[:length]))]
     # In `3 dec 4 dec`, the 4 is not an hour.
     clean_ends = (end for end in ends if not words[end:] or is_named_day(join_tokens_as_typed(words[end:])))
     end = next(clean_ends, max(ends, default=0))
     return words[:end], words[end:]
+
+
+def _is_leading_day(phrase: str) -> bool:
+    """Return whether a phrase is a day that does not begin with half a time. The 2 of "2 on friday" may be an id."""
+    return is_named_day(phrase) and not _has_terms(phrase, _BARE_HOUR, _HOUR_SUFFIX)
 
 
 def has_clock_time(phrase: str) -> bool:

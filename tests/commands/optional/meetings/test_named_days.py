@@ -28,6 +28,7 @@ async def test_day_stands_in_for_the_id(ana: Actor) -> None:
         "/apologies 3 dec",
         "/apologies for thursday",
         "/apologies thursday at 20",
+        "/apologies 8 pm thursday",
         '/apologies "thursday 20:00"',
         "/apologies meeting:2026-12-03",
         "/meeting rsvp december 3rd yes",
@@ -47,6 +48,7 @@ async def test_first_day_is_the_meeting_and_the_second_its_new_time(world: World
     for words in (
         "thursday to friday",
         "thursday by 1 day",
+        "thursday at 20 by 1 day",
         "3 dec 4 dec",
         '"3 dec" "4 dec 20:00"',
         "3 dec when:friday",
@@ -63,6 +65,11 @@ async def test_number_before_a_new_date_is_the_id(world: World, ana: Actor) -> N
         await ana.click("Confirm")
         assert await list_starts(world) == ["04 20:00", "12 10:00"], words
         await ana.click("Undo")
+    for words in ("4 dec 20:00", "dec 4 20:00"):  # M-2 is not the next meeting.
+        await ana.send(f"/meeting edit 2 {words}", expect="prompt")
+        await ana.click("Confirm")
+        assert await list_starts(world) == ["03 20:00", "04 20:00"], words
+        await ana.click("Undo")
     await ana.send("/meeting series 1 until 31 march")
 
 
@@ -75,6 +82,10 @@ async def test_other_dates_name_no_meeting(ana: Actor) -> None:
         "/meeting edit thursday 15:00",
         "/meeting edit thursday at 10 duration:30",
         "/meeting postpone until friday reason:Holiday",
+        "/meeting postpone till thursday link:Hotel",
+        "/meeting postpone Until thursday link:Hotel",
+        "/meeting edit 10 am friday",
+        "/meeting edit 3 dec 15.00 duration:30",
         "/meeting series until 3 dec",
     ):
         assert "Which meeting" in (await ana.send(line, expect="prompt")).text, line
@@ -95,6 +106,12 @@ async def test_day_without_a_meeting_is_neither_a_reason_nor_a_title(ana: Actor)
 
 async def test_day_after_a_title_does_not_cancel_another_call_at_once(world: World, ana: Actor) -> None:
     await ana.send('/meeting cancel "Call" "10 dec"', expect="prompt")
+    assert await list_starts(world) == ["03 20:00", "12 10:00"]
+
+
+@pytest.mark.parametrize("words", ["2 on thursday", "2 3 dec", "till 12 dec"])
+async def test_day_after_a_number_or_until_is_not_cancelled(world: World, ana: Actor, words: str) -> None:
+    await ana.send(f'/meeting cancel {words} "Holiday"', expect="prompt")
     assert await list_starts(world) == ["03 20:00", "12 10:00"]
 
 
