@@ -145,6 +145,19 @@ async def test_stakeholder_group_change_takes_effect_only_after_approval(world: 
     await ana.send("/join government")  # A coordinator's first choice is not a move.
 
 
+async def test_request_to_move_is_sent_after_its_author_undoes_leaving(world: World) -> None:
+    (ana,) = await create_group(world, name="Tea WG", members=FOUNDER_ONLY)
+    await activate_group(world, join_policy=JoinPolicy.APPROVED)
+    ben = world.get_actor("ben")
+    await ana.send("/member add @ben government")
+    await ana.send('/poll open "Tea?"')
+    await ben.send("/join civil society")
+    await ben.send("/member leave")
+    await world.advance(minutes=10)
+    await ben.click("Undo")
+    assert "ben has asked to move" in "".join((await world.advance(minutes=10)).list_dms("ana"))
+
+
 # Adding members
 
 
