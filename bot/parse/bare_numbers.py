@@ -56,7 +56,8 @@ def _is_first_word_part_of_day(signature: CommandSignature, tokens: Sequence[Tok
     """Return whether a day needs the first word: in `apologies 9 feb`, but not in `meeting edit 2 feb 9`."""
     day, _ = split_leading_day(tokens)
     new_date, following = split_leading_day(tokens[1:])
-    return bool(day) and not (signature.has_date_param and new_date and not following)
+    may_be_id = signature.has_date_param or signature.command.confirm.ends_entity
+    return bool(day) and not (may_be_id and new_date and not following)
 
 
 def _convert_first_number(

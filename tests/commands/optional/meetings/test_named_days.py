@@ -109,10 +109,17 @@ async def test_day_after_a_title_does_not_cancel_another_call_at_once(world: Wor
     assert await list_starts(world) == ["03 20:00", "12 10:00"]
 
 
-@pytest.mark.parametrize("words", ["2 on thursday", "2 3 dec", "till 12 dec"])
+@pytest.mark.parametrize("words", ["2 on thursday", "2 3 dec", "12 dec 4", "till 12 dec"])
 async def test_day_after_a_number_or_until_is_not_cancelled(world: World, ana: Actor, words: str) -> None:
     await ana.send(f'/meeting cancel {words} "Holiday"', expect="prompt")
     assert await list_starts(world) == ["03 20:00", "12 10:00"]
+
+
+async def test_day_with_its_time_or_year_is_cancelled(world: World, ana: Actor) -> None:
+    for words in ("12 dec", "12 dec 10:00", "12 dec 10am", "12 dec at 10", "12 december 2026"):
+        await ana.send(f'/meeting cancel {words} "Holiday"')
+        assert await list_starts(world) == ["03 20:00"], words
+        await ana.click("Undo")
 
 
 async def test_day_is_in_the_typists_time_zone(ana: Actor) -> None:
