@@ -112,3 +112,12 @@ async def test_volunteer_learns_of_their_other_role_and_that_they_may_give_way(w
     assert "also host" in (await ben.send("/volunteer R-2")).text
     await ben.send("/rotation show R-2")
     assert "gives way" in (await ben.click("Explain turn order")).text
+
+
+async def test_double_role_is_told_once_the_lists_no_longer_coincide(world: World) -> None:
+    ana, *_ = await create_pair(world, "monday", GROUPS)
+    await ana.send(f'/member add @eve "{TECHNICAL}"')
+    await world.advance(days=1)
+    for number in (10, 11, 12):
+        await ana.send(f"/rotation assign T-{number} @eve")
+    assert "Two roles at once" in "".join((await world.advance(days=1)).list_dms("ana"))
