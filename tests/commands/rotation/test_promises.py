@@ -57,6 +57,10 @@ def check_list_is_the_order(history: History) -> None:
                 [set(seats[start + place * setup.seats :][: setup.seats]) for place in range(len(run))]
                 for start in range(1 if is_first or not cycle else len(cycle))
             ]
+            if run and not is_first and len(cycle) == 2 * setup.seats:
+                # Two teams alternate. A trade between them lasts, or somebody would serve twice running.
+                team = get_entries(run[0].holders, setup.listed)
+                orders.append([set(cycle) - team if place % 2 else team for place in range(len(run))])
             assert [get_entries(turn.holders, setup.listed) for turn in run] in orders, (number, role)
 
 
