@@ -27,7 +27,7 @@ _WEEKDAY: Final = rf"\b{WEEKDAY_PATTERN}\b"
 _RELATIVE_DAY: Final = r"\b(?:yesterday|today|tomorrow|overmorrow)\b"
 _CLOCK_TIME: Final = r"\d:\d\d|\d (?:[ap]m|h|oclock)\b|\bnoon\b|\bat \d\d?(?:\.\d\d)?$| \d\d?\.(?:00|15|30|45)$"
 """A time of day. Other numbers with a dot may be dates, as in "thursday 3.12"."""
-_BARE_HOUR: Final = rf"^\d\d? (?!(?:of|{MONTH_PATTERN}|[ap]m|h|oclock|noon)\b)"
+_BARE_HOUR: Final = rf"^\d\d? (?!(?:of|{MONTH_PATTERN}|[ap]m|h|oclock|noon|(?:day|week) from)\b)"
 _HOUR_SUFFIX: Final = r"^[ap]m\b"
 _HALF_A_YEAR: Final = timedelta(days=182)
 

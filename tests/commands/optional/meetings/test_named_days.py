@@ -29,6 +29,7 @@ async def test_day_stands_in_for_the_id(ana: Actor) -> None:
         "/apologies for thursday",
         "/apologies thursday at 20",
         "/apologies 8 pm thursday",
+        "/apologies 2 days from today",
         '/apologies "thursday 20:00"',
         "/apologies meeting:2026-12-03",
         "/meeting rsvp december 3rd yes",
@@ -120,6 +121,10 @@ async def test_day_with_its_time_or_year_is_cancelled(world: World, ana: Actor) 
         await ana.send(f'/meeting cancel {words} "Holiday"')
         assert await list_starts(world) == ["03 20:00"], words
         await ana.click("Undo")
+
+
+async def test_number_of_weeks_is_not_an_id(ana: Actor) -> None:
+    assert "M-2" in (await ana.send("/apologies 1 week from saturday")).text
 
 
 async def test_day_is_in_the_typists_time_zone(ana: Actor) -> None:
