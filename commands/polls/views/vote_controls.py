@@ -87,11 +87,15 @@ def _offers_abstention(poll: Poll) -> bool:
     return poll.is_proposal or bool(rules.threshold or rules.stakeholder_threshold) or rules.has_any_quorum
 
 
+def make_object_button(poll: Poll) -> Button:
+    """Return the button that opens the form for an objection."""
+    return button_for(Text("Object"), partial(RaiseObjection, poll=unparsed(poll.key)), poll.group_id)
+
+
 def _make_choice_button(poll: Poll, choice: str) -> Button:
-    label = labels.format_button_label(poll.options, choice)
     if choice == OBJECT:
-        return button_for(label, partial(RaiseObjection, poll=unparsed(poll.key)), poll.group_id)
-    return labels.make_vote_button(poll, label, choice=choice)
+        return make_object_button(poll)
+    return labels.make_vote_button(poll, labels.format_button_label(poll.options, choice), choice=choice)
 
 
 def _make_choice_select(poll: Poll, label: LazyText, choices: Sequence[str]) -> Select:

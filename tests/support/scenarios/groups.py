@@ -10,6 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from adapters.console.simulation import MAIN_CHANNEL
+from bot.domain.members import GroupStatus
+from storage.members import people
 from tests.support.harness import Actor, World
 from tests.support.snapshot import cached_setup
 
@@ -60,6 +62,16 @@ async def create_group(
     if charter:
         await founder.send(f"/charter propose {charter}", channel)
     return actors
+
+
+async def make_first_decision(coordinator: Actor, *voters: Actor) -> None:
+    """Pass P-1 and advance two hours, so that the group is no longer setting up."""
+    await coordinator.send('/consensus "Meet monthly?" "in 1 hour"')
+    for voter in voters:
+        await voter.click("Agree", on="P-1")
+    await coordinator.world.advance(hours=2)
+    group = await coordinator.world.read_db(lambda tx: people.get_group(tx, 1))
+    assert group.status is not GroupStatus.FORMING
 
 
 async def publish_group(coordinator: Actor) -> None:

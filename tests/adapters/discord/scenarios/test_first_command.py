@@ -38,6 +38,21 @@ async def test_three_strangers_agree_with_one_click_each_and_a_fourth_blocks(sim
     assert simulation.has_message("No consensus")
 
 
+async def test_stranger_blocks_a_proposal_after_the_first_decision(simulation: Simulation) -> None:
+    ana = simulation.add_user("ana", can_manage_channels=True)
+    offer = await ana.run_line('consensus "Meet monthly?"')
+    await ana.submit_modal(await ana.click("Create a group", offer.data), zone="Nairobi")
+    for name in ("ben", "cleo"):
+        await simulation.add_user(name).click("Agree", simulation.get_message("Proposed by"))
+    await simulation.advance(days=8)
+    await ana.run_line('consensus "Drop the charter?"')
+    fay = simulation.add_user("fay")
+    refusal = await fay.click("Agree", simulation.get_message("Drop the charter?"))
+    await fay.submit_modal(await fay.click("Object", refusal.data), text="We need it")
+    await simulation.advance(days=8)
+    assert simulation.has_message("No consensus")
+
+
 @pytest.mark.parametrize(
     ("line", "listing", "expected"),
     [

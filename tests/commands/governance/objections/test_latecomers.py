@@ -1,0 +1,115 @@
+"""After a group's first decision, a latecomer enters a consensus proposal's roll by objecting, and in no other way."""
+
+from __future__ import annotations
+
+import pytest
+from sqlmodel import select
+
+from bot.domain.polls.poll_rules import sum_roll_sizes
+from storage.polls.polls import Poll
+from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import create_group, make_first_decision
+
+PROPOSAL = '/consensus "Drop the charter?"'
+OBJECTION = '/object P-2 "We need it"'
+ARRIVALS = {"stranger": "/help", "non-voting": '/remind me "Dentist" tomorrow', "voter": "/join government"}
+
+
+async def start(world: World, proposal: str = PROPOSAL, arrival: str = ARRIVALS["voter"]) -> list[Actor]:
+    """Open P-2 with four voters. Return its proposer, and Fay, who arrives afterwards."""
+    ana, *others = await create_group(world)
+    await make_first_decision(ana, *others)
+    await ana.send(proposal)
+    fay = world.get_actor("fay")
+    await fay.send(arrival)
+    return [ana, fay]
+
+
+async def read_proposal(world: World) -> Poll:
+    return await world.read_db(lambda tx: tx.exec(select(Poll).where(Poll.number == 2)).one())
+
+
+async def count_roll(world: World) -> int:
+    return sum_roll_sizes((await read_proposal(world)).roll_sizes).eligible_count
+
+
+async def has_passed(world: World) -> bool:
+    result = (await read_proposal(world)).result
+    assert result is not None
+    return result.has_passed
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("proposal", [PROPOSAL, '/poll "Drop the charter?" method:consent'])
+async def test_late_objection_blocks_and_leaves_the_quorum(world: World, proposal: str) -> None:
+    ana, fay = await start(world, proposal, ARRIVALS["non-voting"])
+    for member in world.get_actors("ben", "cleo"):
+        await member.click("Agree", on="P-2")
+    rules = (await read_proposal(world)).rules
+    await ana.send("/member import " + " | ".join(f"@{name}, government" for name in ("gus", "hal", "ida", "jon")))
+    await fay.send(OBJECTION)
+    assert await count_roll(world) == 5
+    assert (await read_proposal(world)).rules == rules
+    await world.advance(days=8)
+    assert not await has_passed(world)
+    assert "intact" in (await ana.send("/audit verify")).text
+
+
+@pytest.mark.parametrize("arrival", ARRIVALS)
+async def test_latecomer_is_offered_object_instead_of_a_ballot(world: World, arrival: str) -> None:
+    _, fay = await start(world, arrival=ARRIVALS[arrival])
+    assert "] Object" in (await fay.click("Agree", on="P-2", expect="refusal")).text
+    for line in ("/vote P-2 object", "/vote P-2", "/vote object", "/poll P-2"):
+        assert "] Object" in (await fay.send(line, expect="any")).text, line
+    form = await fay.open_form("/object P-2")
+    assert await count_roll(world) == 4
+    await fay.submit_form(form, text="We need it")
+    assert await count_roll(world) == 5
+
+
+async def test_menu_of_proposals_includes_those_that_opened_earlier(world: World) -> None:
+    _, fay = await start(world)
+    assert "Drop the charter?" in (await fay.send("/object")).text
+
+
+async def test_supporting_an_objection_enters_the_roll_but_commenting_does_not(world: World) -> None:
+    _, fay = await start(world)
+    await world.get_actor("ben").send(OBJECTION)
+    await fay.send('/object P-2 "Just a thought" kind:concern')
+    assert await count_roll(world) == 4
+    await fay.send("/objection support O-1 confirmed:yes")
+    assert await count_roll(world) == 5
+
+
+@pytest.mark.parametrize(
+    "proposal",
+    [
+        '/poll "Drop the charter?"',
+        '/poll "Drop the charter?" votes:secret',
+        '/poll "Drop the charter?" method:consent threshold:2/3',
+        '/poll "Drop the charter?" method:consent quorum:3/4',
+        '/agreed "Drop the charter" present:all',
+        "/charter propose consent",
+    ],
+)
+async def test_other_polls_keep_their_rolls(world: World, proposal: str) -> None:
+    _, fay = await start(world, proposal)
+    assert "] Object" not in (await fay.send("/poll P-2")).text
+    await fay.send(OBJECTION, expect="refusal")
+    assert await count_roll(world) == 4
+
+
+async def test_observer_cannot_object(world: World) -> None:
+    _, fay = await start(world, arrival="/join government role:observer")
+    assert "] Object" not in (await fay.click("Agree", on="P-2", expect="refusal")).text
+    await fay.send(OBJECTION, expect="refusal")
+
+
+async def test_withdrawn_objections_do_not_sink_a_proposal(world: World) -> None:
+    await start(world, arrival=ARRIVALS["stranger"])
+    for number, stranger in enumerate(world.get_actors("fay", "gus", "hal", "ida", "jon"), 1):
+        await stranger.send("/settings messages:off")
+        await stranger.send(OBJECTION)
+        await stranger.send(f"/objection withdraw O-{number}")
+    await world.advance(days=8)
+    assert await has_passed(world)
