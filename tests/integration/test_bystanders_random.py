@@ -1,7 +1,7 @@
 """Bystanders change no decision and no turn.
 
 One random history is played twice. The second time, people who never join also use named quick polls, and their own
-action items and reminders. They stay below the daily limit on joining, towards which they count.
+action items and reminders. More of them arrive on the first day than the daily limit on joining would admit.
 """
 
 from __future__ import annotations
@@ -20,13 +20,13 @@ from storage.polls.voter_rolls import RollEntry
 from storage.rotation.turns import Turn
 from storage.session import UnitOfWork
 from tests.support.harness import World
-from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.groups import create_group, make_first_decision
 
 MEMBERS = {"ana": "government", "ben": "private sector", "cleo": "civil society", "dan": "civil society"}
 LATECOMERS = ("hana", "ivo")
 """Strangers who take part in decisions, in both histories."""
 ADDED = ("jo", "kim", "lea", "max")
-BYSTANDERS = ("xia", "yan", "zed")
+BYSTANDERS = ("tom", "uma", "vic", "wes", "xia", "yan", "zed")
 PROPOSALS = (
     '/poll "Motion {}?"',
     '/poll "Motion {}?" votes:secret',
@@ -62,14 +62,14 @@ async def act_as_member(world: World, random: Random, step: int) -> None:
             await world.advance(days=random.randint(1, 8))
 
 
-async def act_as_bystander(world: World, random: Random, step: int) -> None:
+async def act_as_bystander(world: World, name: str, random: Random, step: int) -> None:
     lines = [
-        f'/poll "Lunch {step}?" Pizza, Salad',
+        f'/poll "Lunch {step} with {name}?" Pizza, Salad',
         f'/action "Water plant {step}"',
         f'/remind me "Dentist {step}" tomorrow',
         *(f"/vote {lunch} Pizza" for lunch in await list_open_polls(world, "Lunch")),
     ]
-    await world.get_actor(random.choice(BYSTANDERS)).send(random.choice(lines))
+    await world.get_actor(name).send(random.choice(lines))
 
 
 def read_decisions_and_turns(tx: UnitOfWork) -> dict[str, object]:
@@ -86,18 +86,21 @@ def read_decisions_and_turns(tx: UnitOfWork) -> dict[str, object]:
     return state
 
 
-async def play_history(database: Path, seed: int, *, has_bystanders: bool) -> list[dict[str, object]]:
+async def play_history(database: Path, seed: int, *, is_set_up: bool, has_bystanders: bool) -> list[dict[str, object]]:
     """Return the decisions and turns after each step, and after the last poll has closed."""
     world = World(f"sqlite:///{database}")
     await world.simulation.open()
     try:
-        ana, *_ = await create_group(world, members=MEMBERS)
+        ana, *others = await create_group(world, members=MEMBERS)
+        if is_set_up:
+            await make_first_decision(ana, *others)
         await ana.send(f'/rotation create facilitator "every monday" seed:{seed}')
         for_members, for_bystanders = Random(seed), Random(f"bystanders {seed}")
         states = []
         for step in range(STEP_COUNT):
             if has_bystanders:
-                await act_as_bystander(world, for_bystanders, step)
+                for name in BYSTANDERS if step == 0 else [for_bystanders.choice(BYSTANDERS)]:
+                    await act_as_bystander(world, name, for_bystanders, step)
             if step == 2:  # They get other participant numbers than without bystanders, and only the lot orders them.
                 await ana.send("/member import " + " | ".join(f"@{name}, technical community" for name in ADDED))
             await act_as_member(world, for_members, step)
@@ -109,11 +112,16 @@ async def play_history(database: Path, seed: int, *, has_bystanders: bool) -> li
         await world.simulation.close()
 
 
+@pytest.mark.parametrize("is_set_up", [False, True])
 @pytest.mark.seeds(1, fuzz=10)
 async def test_bystanders_change_no_roll_quorum_outcome_or_turn(
-    sqlite_template: Path, tmp_path: Path, seed: int
+    sqlite_template: Path, tmp_path: Path, seed: int, is_set_up: bool
 ) -> None:
-    quiet = await play_history(shutil.copyfile(sqlite_template, tmp_path / "quiet.db"), seed, has_bystanders=False)
-    busy = await play_history(shutil.copyfile(sqlite_template, tmp_path / "busy.db"), seed, has_bystanders=True)
+    quiet = await play_history(
+        shutil.copyfile(sqlite_template, tmp_path / "quiet.db"), seed, is_set_up=is_set_up, has_bystanders=False
+    )
+    busy = await play_history(
+        shutil.copyfile(sqlite_template, tmp_path / "busy.db"), seed, is_set_up=is_set_up, has_bystanders=True
+    )
     for step, (expected, actual) in enumerate(zip(quiet, busy, strict=True)):
         assert actual == expected, f"after step {step}"

@@ -1,13 +1,15 @@
-"""Scheduled work for invitations and removals."""
+"""Scheduled work for invitations, approvals and removals."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
 from bot.domain.members import GroupProfile
+from bot.framework import joining
 from bot.framework.events import MemberLeft
 from commands.common.context import Context
 from commands.community.members.services import invitations
+from storage.account import linking
 from storage.members import memberships, people
 from storage.members.memberships import Member
 
@@ -24,3 +26,14 @@ def hand_over_former_members_work(ctx: Context, member: Member) -> None:
         replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id)).emit_event(
             MemberLeft(member.participant_number)
         )
+
+
+def settle_deferred_commands(ctx: Context, member: Member) -> None:
+    """Run what a member attempted while awaiting a vote, or discard it if their new role has no vote either."""
+    people.lock_group(ctx.tx, member.group_id)
+    group_ctx = replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id))
+    accounts = linking.list_accounts(ctx.tx, member.person_id)
+    if member.is_voter:
+        joining.run_deferred_commands(group_ctx, accounts)
+    else:
+        joining.discard_deferred_commands(group_ctx, accounts)

@@ -292,6 +292,11 @@ def list_notes_on_added(ctx: Context, numbers: Iterable[ParticipantNumber]) -> l
     return [block for render in ctx.registry.get_hooks(hooks.added_members_hook) for block in render(ctx, added)]
 
 
+def find_member_of_job(ctx: Context, subject: str, *, is_key: bool) -> Member | None:
+    """Return the membership whose id is the subject of a job, or None if its group has been deleted."""
+    return memberships.find_member(ctx.tx, MembershipId(int(subject)))
+
+
 def get_removed_member(ctx: Context, text: str, *, is_key: bool) -> Member:
     """Return a member who was removed in the last hour, by name, mention or a button's participant number.
 
