@@ -46,3 +46,7 @@ class MemberSyncRequest:
     """If it is empty, the platform is only asked whether the roles still exist."""
     non_member_accounts: frozenset[AccountRef] = frozenset()
     """Those of the accounts that belong to applicants and former members."""
+    voter_accounts: frozenset[AccountRef] = frozenset()
+    """Those that belong to active members with a vote."""
+    coordinator_accounts: frozenset[AccountRef] = frozenset()
+    """Those that belong to active coordinators."""
