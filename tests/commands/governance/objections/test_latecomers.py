@@ -113,3 +113,14 @@ async def test_withdrawn_objections_do_not_sink_a_proposal(world: World) -> None
         await stranger.send(f"/objection withdraw O-{number}")
     await world.advance(days=8)
     assert await has_passed(world)
+
+
+@pytest.mark.parametrize("arrival", ARRIVALS)
+async def test_objection_that_is_typed_as_a_vote_counts(world: World, arrival: str) -> None:
+    ana, fay = await start(world, arrival=ARRIVALS[arrival])
+    await fay.send('/vote P-2 agree "Good idea"', expect="refusal")
+    await fay.send('/vote P-2 object "We need it" hash:outdated', expect="any")
+    assert await count_roll(world) == 4
+    await fay.send('/vote P-2 object "We need it"')
+    assert await count_roll(world) == 5
+    assert "We need it" in (await ana.send("/poll P-2")).text
