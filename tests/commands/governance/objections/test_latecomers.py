@@ -124,3 +124,15 @@ async def test_objection_that_is_typed_as_a_vote_counts(world: World, arrival: s
     await fay.send('/vote P-2 object "We need it"')
     assert await count_roll(world) == 5
     assert "We need it" in (await ana.send("/poll P-2")).text
+
+
+@pytest.mark.parametrize("arrival", ["stranger", "non-voting"])
+@pytest.mark.parametrize("line", [OBJECTION, '/vote P-2 object "We need it"'])
+async def test_objection_waits_where_joining_needs_approval(world: World, arrival: str, line: str) -> None:
+    ana, fay = await start(world, arrival=ARRIVALS[arrival])
+    await ana.send("/group settings joining:approved")
+    await fay.send(line, expect="refusal")
+    await fay.click("Government")
+    assert await count_roll(world) == 4
+    await ana.send("/member approve @fay")
+    assert "We need it" in (await ana.send("/poll P-2")).text
