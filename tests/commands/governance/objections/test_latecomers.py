@@ -136,3 +136,10 @@ async def test_objection_waits_where_joining_needs_approval(world: World, arriva
     assert await count_roll(world) == 4
     await ana.send("/member approve @fay")
     assert "We need it" in (await ana.send("/poll P-2")).text
+
+
+@pytest.mark.parametrize(("name", "line"), [("ben", "/member leave"), ("ana", "/member remove @ben reason:Spam")])
+async def test_former_voter_is_no_latecomer(world: World, name: str, line: str) -> None:
+    await start(world)
+    await world.get_actor(name).send(line)
+    assert "] Object" not in (await world.get_actor("ben").send("/poll P-2")).text
