@@ -112,3 +112,19 @@ async def test_objection_ends_with_its_request(world: World, name: str, line: st
     await kim.send("/join civil society role:member")
     await ana.send("/member approve @kim")
     assert not await list_objecting_stakeholders(world)
+
+
+async def test_objection_is_posted_if_a_platform_role_gives_the_vote(world: World) -> None:
+    ana, ben, kim = world.get_actors("ana", "ben", "kim")
+    await ben.add_platform_role("@delegates")
+    await ana.send('/group create Tea stakeholders:"@delegates, ngo"')
+    await make_first_decision(ana, ana, ben)
+    await ana.send("/group settings joining:open")
+    await kim.send('/remind me "Dentist" tomorrow')
+    await ana.send("/group settings joining:approved")
+    await ana.send('/consensus "Drop the charter?"')
+    await kim.send("/join ngo")
+    await kim.send('/object P-2 "We need it"', expect="refusal")
+    await kim.add_platform_role("@delegates")
+    await world.advance(days=1)
+    assert await list_objecting_stakeholders(world) == ["delegates"]
