@@ -87,8 +87,11 @@ async def test_rotation_is_found_by_role_name_or_id(world: World) -> None:
     assert "Note taker\n" in (await ben.send('/rotation show "note taker"')).text
     assert (await ben.send("/rotation show timekeeper", expect="refusal")).error_code is ErrorCode.NOT_FOUND
     await ben.send("/rotation show T-1 section:order")
-    response = await zed.send('/rotation create "chair" "every friday"', expect="refusal")
-    assert response.text.startswith("A rotation for this role already exists. A new turn starts every Monday")
+    response = await zed.send('/rotation create "note taker" "every friday"', expect="refusal")
+    assert response.text.startswith("A rotation for this role already exists. A new turn starts every Tuesday")
+    for role in ("facilitator", "chair"):
+        response = await zed.send(f'/rotation create {role} "every friday"', expect="refusal")
+        assert response.text.startswith("Chair and facilitator are the same role. A rotation for this role already")
     await zed.click("Start another rotation")
     assert (await zed.send("/rotation end chair", expect="refusal")).text.startswith(
         "Several rotations have this role: R-1 and R-3. Which one do you mean?"
