@@ -142,8 +142,8 @@ class PastedList(ABC):
         """Count the columns to ask about in a list without a heading."""
         return 0
 
-    def guess_column(self, example: str) -> str:
-        """Return the meaning to preselect for an unknown column with this value."""
+    def guess_column(self, example: str, values: Sequence[str]) -> str:
+        """Return the meaning to preselect for an unknown column with these values, whose menu quotes `example`."""
         return IGNORED_COLUMN
 
     def find_column(self, heading: str) -> str:
@@ -359,8 +359,9 @@ class PastedList(ABC):
     def _make_menu(self, index: int) -> FormField:
         key = self._keys[index]
         choices = self._get_choices(index)
-        example = next(iter(self.list_values(index)), "")[:MAX_QUOTED_LENGTH]
-        suggestion = self.guess_column(example)
+        values = self.list_values(index)
+        example = next(iter(values), "")[:MAX_QUOTED_LENGTH]
+        suggestion = self.guess_column(example, values)
         candidates = (
             self.columns[index],
             self._answers.get(index, ""),
