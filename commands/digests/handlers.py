@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.blocks import ButtonRow
 from bot.contracts.interactions import Reply
 from bot.dates.series import Series
-from bot.errors import invalid_argument_error
+from bot.errors import NothingChanged, invalid_argument_error
 from bot.framework.params import CLEARED
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons
@@ -67,6 +67,8 @@ def resume_digest(ctx: Context, command: ResumeDigest) -> Reply:
     audience = ScheduleAudience(command.to)
     series = _get_series(ctx, audience)
     breaks = remove_breaks(ctx, series.breaks, command.days, ctx.group.timezone, field="days")
+    if breaks == series.breaks:
+        raise NothingChanged(Text("This digest is not paused."))
     return _change_series(ctx, audience, replace(series, breaks=breaks))
 
 

@@ -235,9 +235,7 @@ async def test_the_only_poll_is_cancelled_only_after_it_is_picked(world: World) 
 @pytest.mark.parametrize("line", ["/poll reopen", "/decision minority"])
 async def test_no_form_opens_when_no_entity_qualifies(world: World, line: str) -> None:
     ana, *_ = await create_group(world, members=MEMBERS)
-    assert (await ana.send(line, expect="refusal")).text.endswith(
-        f": there is nothing that this command applies to at the moment. For details, use /help {line[1:]}."
-    )
+    assert (await ana.send(line, expect="refusal")).error_code is ErrorCode.CONFLICT
     await ana.send('/poll "Tea?"')
     assert (await ana.send(line, expect="refusal")).error_code is not ErrorCode.INCOMPLETE
 

@@ -6,6 +6,7 @@ from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
 from bot.framework.events import MemberDeactivated, MemberLeft, MembersRemoved
 from bot.framework.feature import EntityLookup, Feature, listen_for
+from bot.framework.params import EmptyState
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.integrations.recipients import commands, handlers, listeners, notifications, selectors
@@ -23,6 +24,7 @@ feature = Feature[UnitOfWork](
             selectors.get_recipient,
             selectors.suggest_recipients,
             selectors.make_recipient_button_id,
+            empty_state=EmptyState(Text("No external recipient is paused.")),
         ),
     ),
     hooks=(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.framework.feature import EntityLookup, Feature
+from bot.framework.params import EmptyState
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.integrations.tokens import commands, handlers, resources, selectors
@@ -15,7 +16,13 @@ feature = Feature[UnitOfWork](
     commands=collect_handlers(handlers.router),
     entity_lookups=(
         EntityLookup(
-            commands.TOKEN_ENTITY, selectors.get_token, selectors.suggest_tokens, lambda token: str(token.name)
+            commands.TOKEN_ENTITY,
+            selectors.get_token,
+            selectors.suggest_tokens,
+            lambda token: str(token.name),
+            empty_state=EmptyState(
+                Text("You have no API tokens. A token lets an application act on your behalf."), "token add"
+            ),
         ),
     ),
 )

@@ -6,6 +6,7 @@ from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job
 from bot.framework.modules import Module
+from bot.framework.params import EmptyState
 from bot.framework.resources import Query, WebhookEventType
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
@@ -42,6 +43,7 @@ feature = Feature[UnitOfWork](
             selectors.get_webhook,
             selectors.suggest_webhooks,
             lambda webhook: str(webhook.number),
+            empty_state=EmptyState(Text("This group has no webhooks."), "webhook add"),
         ),
     ),
     message_types=(

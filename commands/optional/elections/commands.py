@@ -8,13 +8,12 @@ from bot.domain.members import ROLE_ALIASES
 from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, NewMenuItem, Permission
 from bot.framework.params import ChoiceParam, DateTimeParam, EntityParam, IntParam, TextParam
 from bot.i18n import Text
+from commands.polls.commands.voting import ELECTION_PARAM
 from storage.polls.polls import Poll
 
 MAX_SEATS = 25
 ELECTION_GROUP_ENTITY_TYPE = "group with terms"
 """The entity type under which elections add to the details of their polls."""
-
-_POLL_PARAM = EntityParam("poll", description=Text("the election, such as P-1"))
 
 
 class ElectedRole(StrEnum):
@@ -95,4 +94,4 @@ class WithdrawCandidacy(Command):
     example = "/election withdraw P-1"
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    poll: Annotated[Poll, _POLL_PARAM]
+    poll: Annotated[Poll, ELECTION_PARAM]

@@ -7,6 +7,7 @@ from bot.framework.audit_kinds import OrdinaryAct
 from bot.framework.feature import EntityLookup, Feature
 from bot.framework.hooks import ButtonSlot
 from bot.framework.modules import Module
+from bot.framework.params import EmptyState
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.optional.glossary import commands, handlers, resources, selectors, summaries
@@ -35,6 +36,7 @@ feature = Feature[UnitOfWork](
             selectors.get_glossary_entry,
             selectors.suggest_glossary_entries,
             lambda entry: str(entry.term),
+            empty_state=EmptyState(Text("The glossary has no entries yet."), "glossary add"),
             which_entity_question=Text("Which glossary term do you mean?"),
         ),
     ),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct, PrivilegedAct
 from bot.framework.feature import EntityLookup, Feature, handle_job
+from bot.framework.params import EmptyState
 from bot.framework.router import collect_handlers
 from bot.framework.summaries import SummarySection
 from bot.i18n import Plural, Text
@@ -31,6 +32,7 @@ feature = Feature[UnitOfWork](
             selectors.get_parent_or_subgroup_link,
             selectors.suggest_parent_or_subgroup_links,
             lambda link: link.key,
+            empty_state=EmptyState(Text("This group has no parent group or subgroups."), "subgroup apply"),
         ),
     ),
     hooks=(

@@ -135,7 +135,7 @@ async def test_edited_mention_does_not_run_twice(ana: SlackUser) -> None:
 
 async def test_repeated_command_prefix_is_accepted(ana: SlackUser) -> None:
     for text in ("wg poll list", "/wg poll list", "/poll list"):
-        assert "No matching polls were found in Tea" in (await ana.run_command(text)).text, text
+        assert "This group has no polls yet" in (await ana.run_command(text)).text, text
 
 
 async def test_mentioned_user_is_kept_when_editing_in_a_modal(slack: FakeSlack, rig: SlackRig, ana: SlackUser) -> None:

@@ -15,6 +15,7 @@ from commands.optional.meetings import permissions
 from commands.optional.meetings.commands import (
     AddAgendaItem,
     ListMeetings,
+    ScheduleMeeting,
     ShowAgenda,
     ShowLatestMinutes,
     ShowMeeting,
@@ -45,7 +46,8 @@ def show_agenda(ctx: Context, command: ShowAgenda) -> Reply:
     """
     meeting = command.meeting or next(iter(meetings.list_upcoming(ctx.tx, ctx.group.id, 1)), None)
     if meeting is None or meeting.planned_at < ctx.visible_since:
-        raise CommandError(Text("No meetings are scheduled."))
+        schedule = button_for(ScheduleMeeting.title, ScheduleMeeting, ctx.group.id, open_form=True)
+        raise CommandError(Text("No meetings are scheduled."), buttons=(schedule,))
     if command.text:
         raise FormRequired(AddAgendaItem.path, {"meeting": meeting.short_id, "text": command.text})
     return details.describe_meeting(ctx, meeting)
