@@ -36,6 +36,7 @@ def test_every_kind_with_short_ids_has_an_empty_state() -> None:
         ("/subgroup remove", ErrorCode.INCOMPLETE, "no parent group", "Become a subgroup"),
         ("/webhook test", ErrorCode.INCOMPLETE, "no webhooks", "Add webhook"),
         ("/token revoke", ErrorCode.INCOMPLETE, "no API tokens", "New API token"),
+        ("/member reinstate", ErrorCode.INCOMPLETE, "No one has been removed", "Add people"),
     ],
 )
 async def test_answer_names_what_is_missing_and_offers_its_form(
