@@ -96,3 +96,10 @@ async def test_resuming_a_running_digest_says_why_nothing_changed(world: World) 
     ana, *_ = await create_group(world)
 
     assert "not paused" in (await ana.send("/digest resume")).text
+
+
+async def test_list_that_hides_polls_does_not_deny_them(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/poll "Tea?"')
+
+    assert "no polls" not in (await ana.send("/poll list state:closed")).text
