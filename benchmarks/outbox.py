@@ -20,9 +20,9 @@ from bot.app.bootstrap import build_app
 from bot.contracts.interactions import MessageContent
 from bot.jobs.outbox_dispatcher import BATCH_SIZE
 from bot.ports.queues import QueuePriority
-from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, RESULT_MESSAGE_KIND
+from commands.polls.domain.outbox_kinds import RESULT_MESSAGE_KIND
 from storage.engine import outbox
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_CARD_KIND, Poll
 from storage.session import UnitOfWork
 from tests.support.database.growth import count_sqlite_steps
 from tests.support.harness import START, TIMEOUT_SECONDS

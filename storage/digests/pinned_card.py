@@ -14,6 +14,7 @@ from bot.ports.queues import OutboxMessage
 from storage.db.session import AuditEvent, Session
 from storage.engine import outbox
 from storage.groups.tables import GroupChannel
+from storage.polls.polls import POLL_CARD_KIND
 
 PINNED_CARD_KIND: Final = "pinned card"
 """The kind of message; its subject is the id of the group."""
@@ -61,7 +62,7 @@ def refresh_pinned_card(session: Session, group_id: int) -> None:
 
 def link_posted_card(session: Session, message: OutboxMessage) -> None:
     """Queue an update of the pinned card once a poll's card has been posted, because only then can it link there."""
-    if message.kind == "poll card":
+    if message.kind == POLL_CARD_KIND:
         group_ids = sa.select(sa.cast(col(GroupChannel.group_id), sa.String)).where(
             col(GroupChannel.address) == message.address
         )

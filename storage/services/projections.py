@@ -10,7 +10,7 @@ from storage.db.session import Session
 from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.groups.tables import Membership
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_CARD_KIND, Poll
 from storage.polls.states import PollStatus
 from storage.rotation import rotations
 
@@ -18,7 +18,7 @@ from storage.rotation import rotations
 def refresh_cards(session: Session, poll: Poll) -> None:
     """Queue an edit of a consensus poll's card and of the pinned card. Any other poll is ignored."""
     if OBJECT in poll.method.traits.fixed_choices:
-        outbox.refresh_cards(session, "poll card", poll.key)
+        outbox.refresh_cards(session, POLL_CARD_KIND, poll.key)
         pinned_card.refresh_pinned_card(session, poll.group_id)
 
 

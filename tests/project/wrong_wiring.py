@@ -22,7 +22,7 @@ from storage import audit
 from storage.audit_kinds import PollAudit
 from storage.engine import outbox
 from storage.members import memberships
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_CARD_KIND, Poll
 from storage.reminders import Reminder
 
 
@@ -70,5 +70,5 @@ def confuse_person_id_and_participant_number(ctx: Context) -> None:
 
 
 def swap_subject_and_address(ctx: Context, poll: Poll, channel: ChannelRef) -> None:
-    outbox.enqueue_card(ctx.tx, "poll card", poll.key, channel, ctx.now)
-    outbox.enqueue_card(ctx.tx, "poll card", channel, poll.key, ctx.now)  # type: ignore[arg-type]
+    outbox.enqueue_card(ctx.tx, POLL_CARD_KIND, poll.key, channel, ctx.now)
+    outbox.enqueue_card(ctx.tx, POLL_CARD_KIND, channel, poll.key, ctx.now)  # type: ignore[arg-type]

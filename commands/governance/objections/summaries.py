@@ -11,6 +11,7 @@ from bot.parse.tokenizer import parse_short_id_number
 from commands.governance.objections.views import cards, public_comments
 from storage.objections import comments, objections
 from storage.objections.objections import Objection
+from storage.polls.polls import POLL_CARD_KIND
 from storage.session import UnitOfWork
 
 
@@ -24,7 +25,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
     for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
         first, *others = poll_objections
         text = Text("A dispute is open.") if first.is_dispute else cards.format_unanswered_count(1 + len(others))
-        card = ("poll card", first.poll.key)
+        card = (POLL_CARD_KIND, first.poll.key)
         yield SummaryItem(
             first.poll.closes_at,
             text,
@@ -34,7 +35,7 @@ def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[Summar
         )
     for poll in comments.list_polls_with_unanswered_comments(context.tx, context.group.id):
         text = public_comments.format_unanswered_count(poll.unanswered_count)
-        card = ("poll card", poll.poll_key)
+        card = (POLL_CARD_KIND, poll.poll_key)
         yield SummaryItem(
             poll.closes_at,
             text,

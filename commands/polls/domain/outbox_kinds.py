@@ -8,7 +8,6 @@ from storage.engine.outbox import JobType
 from storage.polls.polls import Poll
 
 # The kinds of messages. The subject of a result is in its `PollPosting`; that of the others is the poll's key.
-POLL_CARD_KIND: Final = "poll card"
 RESULT_MESSAGE_KIND: Final = "poll result"
 CALL_TO_VOTE_MESSAGE_KIND: Final = "poll started"
 NEW_DEADLINE_MESSAGE_KIND: Final = "poll new_deadline"

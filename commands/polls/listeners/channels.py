@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from bot.framework.events import ChannelAdded
 from commands.common.context import Context
-from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from commands.polls.selectors.finding import MAX_OPEN_POLLS
 from storage.engine import outbox
 from storage.polls import polls
+from storage.polls.polls import POLL_CARD_KIND
 from storage.polls.states import PollStatus
 
 

@@ -12,7 +12,7 @@ from bot.framework.inbox import format_subject
 from bot.i18n import Link, ShortDateTime, Text, to_text
 from bot.i18n.input_words import use_input_languages
 from commands.polls.domain.details import PollDetails
-from commands.polls.domain.outbox_kinds import NOTIFY_OF_LATE_CARD_JOB, POLL_CARD_KIND
+from commands.polls.domain.outbox_kinds import NOTIFY_OF_LATE_CARD_JOB
 from commands.polls.domain.periods import is_past_half_of_voting_period
 from commands.polls.selectors.details import build_poll_details
 from commands.polls.selectors.outcome import get_outcome
@@ -28,7 +28,7 @@ from storage.account import delivery_log
 from storage.engine import outbox
 from storage.members import people
 from storage.polls import pending_outcomes, poll_series, polls
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_CARD_KIND, Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 

@@ -38,7 +38,7 @@ from storage.engine import outbox
 from storage.engine.outbox import JobType
 from storage.members import memberships
 from storage.polls import pending_outcomes, polls
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_CARD_KIND, Poll
 from storage.session import UnitOfWork
 
 NOTIFY_FACILITATORS_JOB: Final = JobType[Poll]("decision notify_facilitators", "poll")
@@ -92,7 +92,7 @@ def determine_outcome(ctx: Context, command: DetermineOutcome) -> datetime | Non
     pending_outcomes.clear_pending(tx, poll.id)
     _supersede_replaced_record(ctx, poll)
     announce_changed_outcome(ctx, poll)
-    outbox.refresh_cards(tx, "poll card", poll.key)
+    outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
     return challenge_until
 
 

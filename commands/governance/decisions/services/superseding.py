@@ -12,6 +12,7 @@ from storage import audit
 from storage.audit_kinds import DecisionAudit
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
+from storage.polls.polls import POLL_CARD_KIND
 
 
 def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:
@@ -40,4 +41,4 @@ def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:
     decision.state = DecisionStatus.SUPERSEDED
     decision.replaced_by_id = later.id
     announce_changed_outcome(ctx, decision.poll)
-    outbox.refresh_cards(ctx.tx, "poll card", decision.poll.key)
+    outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, decision.poll.key)

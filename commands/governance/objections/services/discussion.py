@@ -18,7 +18,7 @@ from storage.audit_kinds import CommentAudit
 from storage.db import short_ids
 from storage.engine import outbox
 from storage.objections.objections import Objection, ObjectionKind, ObjectionStatus
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_CARD_KIND, Poll
 
 MAX_REPLIES = 30
 """The limit for one thread, which is always shown whole."""
@@ -114,4 +114,4 @@ def restore_comment(ctx: Context, comment: Objection) -> None:
 
 def _refresh_comment_count(ctx: Context, poll: Poll) -> None:
     if poll.is_draft:  # No other card counts the comments of a discussion.
-        outbox.refresh_cards(ctx.tx, "poll card", poll.key)
+        outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, poll.key)

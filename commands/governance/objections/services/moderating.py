@@ -9,6 +9,7 @@ from storage.audit_kinds import ObjectionAudit
 from storage.engine import outbox
 from storage.objections import comments, objections
 from storage.objections.objections import Objection
+from storage.polls.polls import POLL_CARD_KIND
 
 
 def hide_comment(ctx: Context, comment: Objection, reason: str) -> Hiding:
@@ -23,7 +24,7 @@ def hide_comment(ctx: Context, comment: Objection, reason: str) -> Hiding:
     )
     old_statuses = comments.list_identical_comment_statuses(ctx.tx, comment)
     comments.hide_identical_comments(ctx.tx, comment, ctx.membership.participant_number, seq)
-    outbox.refresh_cards(ctx.tx, "poll card", comment.poll.key)
+    outbox.refresh_cards(ctx.tx, POLL_CARD_KIND, comment.poll.key)
     return Hiding(comment.key, seq, old_statuses)
 
 
@@ -37,4 +38,4 @@ def unhide_comment(ctx: Context, saved: Hiding) -> None:
     moderation.record_unhiding(
         ctx, ObjectionAudit.RESTORED, comment, author_number=comment.author_number, hiding_seq=saved.seq
     )
-    outbox.refresh_cards(tx, "poll card", comment.poll.key)
+    outbox.refresh_cards(tx, POLL_CARD_KIND, comment.poll.key)

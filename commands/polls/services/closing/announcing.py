@@ -9,7 +9,7 @@ from bot.addresses import ChannelRef
 from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME
 from commands.common.context import Context
 from commands.polls.domain.events import scheduled_meeting_hook
-from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, RESULT_MESSAGE_KIND
+from commands.polls.domain.outbox_kinds import RESULT_MESSAGE_KIND
 from commands.polls.domain.time_slots import parse_time_slot_option
 from commands.polls.services.notices import notify_voters
 from storage.account import delivery_log
@@ -17,7 +17,7 @@ from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
 from storage.polls import participation, polls
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_CARD_KIND, Poll
 from storage.session import UnitOfWork
 
 RESULT_BATCH_PERIOD = timedelta(minutes=5)

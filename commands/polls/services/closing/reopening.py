@@ -9,7 +9,7 @@ from bot.domain.audit_chain import format_timestamp
 from bot.domain.delivery_log import Speed
 from bot.framework.quotas import require_remaining_quota
 from commands.common.context import Context
-from commands.polls.domain.outbox_kinds import POLL_CARD_KIND, RESULT_EMAIL_KEY_PREFIX
+from commands.polls.domain.outbox_kinds import RESULT_EMAIL_KEY_PREFIX
 from commands.polls.selectors.working_days import make_group_calendar
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.closing_jobs import schedule_closing_jobs
@@ -18,7 +18,7 @@ from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import PollAudit
 from storage.engine import outbox
 from storage.groups import groups
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_CARD_KIND, Poll
 from storage.polls.states import PollStatus
 
 REOPENED_POLL_DURATION: Final = timedelta(days=1)

@@ -10,7 +10,7 @@ from bot.domain.polls.results import PollResult
 from bot.ids import ParticipantNumber
 from bot.rendering.reply_json import serialize_reply, serialize_text
 from commands.common.context import Context
-from commands.polls.domain.outbox_kinds import OPEN_POLL_JOB, POLL_CARD_KIND
+from commands.polls.domain.outbox_kinds import OPEN_POLL_JOB
 from commands.polls.selectors import charter_limits
 from commands.polls.selectors.audit_facts import make_poll_audit_facts
 from commands.polls.selectors.charter_limits import CharterLimits
@@ -25,7 +25,7 @@ from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.polls import poll_series
-from storage.polls.polls import Poll
+from storage.polls.polls import POLL_CARD_KIND, Poll
 from storage.polls.states import PollChangeKind, PollStatus
 
 MAX_UNANSWERED_ROUNDS = 3

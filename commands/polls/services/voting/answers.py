@@ -7,13 +7,13 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.commands.answers import DeleteAnswer
-from commands.polls.domain.outbox_kinds import POLL_CARD_KIND
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
 from storage.audit_kinds import BallotAudit
 from storage.engine import outbox
 from storage.members import memberships
 from storage.polls import ballots, voters
+from storage.polls.polls import POLL_CARD_KIND
 from storage.polls.states import PollStatus
 
 
