@@ -10,6 +10,9 @@ permissions:
   contents: read
 
 jobs:
+  pip-audit:
+    uses: ./.github/workflows/pip-audit.yml
+
   wheel:
     runs-on: ubuntu-latest
     timeout-minutes: 20
@@ -41,7 +44,7 @@ jobs:
           path: dist
 
   image:
-    needs: wheel
+    needs: [pip-audit, wheel]
     runs-on: ubuntu-latest
     timeout-minutes: 20
     permissions:

@@ -1,4 +1,5 @@
 # What takes too long for every change: all tests, and searches with fresh seeds.
+# It also looks for newly reported vulnerabilities in the libraries.
 name: Weekly
 
 on:
@@ -10,6 +11,9 @@ permissions:
   contents: read
 
 jobs:
+  pip-audit:
+    uses: ./.github/workflows/pip-audit.yml
+
   test-all:
     runs-on: ubuntu-latest
     timeout-minutes: 90

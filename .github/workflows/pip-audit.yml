@@ -1,0 +1,28 @@
+# Look up the locked libraries in PyPI's list of known vulnerabilities, each week and before a release is published.
+# This workflow has not run yet, because it needs the internet. It has only been checked with actionlint and --dry-run.
+name: pip-audit
+
+on:
+  workflow_call:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  pip-audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    strategy:
+      fail-fast: false
+      matrix:
+        python: ["3.11", "3.14"] # pip-audit skips the libraries that are locked only for another Python.
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v5
+        with:
+          python-version: ${{ matrix.python }}
+      - run: python -m pip install "pip-audit>=2.10,<3"
+      - run: pip-audit --strict --disable-pip --require-hashes --requirement requirements.txt
