@@ -15,6 +15,7 @@ from contextlib import contextmanager
 from functools import partial, partialmethod
 from pathlib import Path
 from typing import Any
+from weakref import WeakSet
 
 import pytest
 
@@ -36,12 +37,23 @@ class _PooledConnection:
 
     def __init__(self, connection: sqlite3.Connection, pool: list[sqlite3.Connection]) -> None:
         self._connection, self._pool = connection, pool
-        self.execute, self.cursor = connection.execute, connection.cursor
+        self._cursors = WeakSet[sqlite3.Cursor]()
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._connection, name)
 
+    def cursor(self) -> sqlite3.Cursor:
+        cursor = self._connection.cursor()
+        self._cursors.add(cursor)
+        return cursor
+
+    def execute(self, *arguments: Any) -> sqlite3.Cursor:
+        return self.cursor().execute(*arguments)
+
     def close(self) -> None:
+        # A failure's traceback can keep a half-read cursor alive, and a rollback does not end its statement.
+        for cursor in self._cursors:
+            cursor.close()
         self._connection.rollback()
         self._pool.append(self._connection)
 
@@ -118,7 +130,7 @@ class SqlitePool:
 
     def _reset(self) -> str:
         """Reset the rows and return the URL. Use a new file if the last test changed more than rows."""
-        are_all_idle = sum(map(len, self._idle.values())) == len(self._opened)
+        are_all_idle = sum(map(len, self._idle.values())) == len(self._opened) and not self._admin.in_transaction
         if are_all_idle and self._path.exists() and self._read_state() == self._initial_state:
             self.replace_rows(self.initial_rows)
             for file in self._path.parent.iterdir():
