@@ -17,13 +17,13 @@ from http import HTTPStatus
 from typing import Any, Protocol
 
 import httpx
-from aiohttp import ClientResponse, ClientSession, CookieJar, DummyCookieJar
+from aiohttp import ClientResponse, ClientSession, CookieJar, DummyCookieJar, TCPConnector
 from aiosmtpd.smtp import SMTP, Envelope
 from fastapi import FastAPI
 
 from adapters.console.users import make_console_account
 from adapters.email.platform import EmailPlatform
-from adapters.web.http.server import HttpServer
+from adapters.web.http.server import KEEP_ALIVE_SECONDS, HttpServer
 from adapters.web.platform import WebPlatform
 from adapters.web.routes import static
 from adapters.web.routes.pages import create_router
@@ -310,7 +310,9 @@ class Site:
     def make_client(self, *, cookies: bool = True) -> WebClient:
         """Create a web client with its own cookie jar, or one that ignores cookies."""
         jar = CookieJar(unsafe=True) if cookies else DummyCookieJar()
-        self._sessions.append(ClientSession(cookie_jar=jar))
+        # On a busy machine, a request could otherwise go to an idle connection just as the server closes it.
+        connector = TCPConnector(keepalive_timeout=KEEP_ALIVE_SECONDS / 2)
+        self._sessions.append(ClientSession(cookie_jar=jar, connector=connector))
         return WebClient(self, self._sessions[-1])
 
     async def run_pending(self) -> None:
