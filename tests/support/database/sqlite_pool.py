@@ -35,12 +35,19 @@ ACTIVE_POOLS: dict[str, SqlitePool] = {}
 class _PooledConnection:
     """A proxy for a sqlite3 connection that returns it to the pool on `close`."""
 
-    def __init__(self, connection: sqlite3.Connection, pool: list[sqlite3.Connection]) -> None:
+    def __init__(self, connection: sqlite3.Connection, pool: list[_PooledConnection]) -> None:
         self._connection, self._pool = connection, pool
         self._cursors = WeakSet[sqlite3.Cursor]()
+        self._function_names = set[str]()
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._connection, name)
+
+    def create_function(self, name: str, *arguments: Any, **options: Any) -> None:
+        # Each engine defines the same functions, and redefining one makes SQLite discard all compiled statements.
+        if name not in self._function_names:
+            self._connection.create_function(name, *arguments, **options)
+            self._function_names.add(name)
 
     def cursor(self) -> sqlite3.Cursor:
         cursor = self._connection.cursor()
@@ -55,7 +62,10 @@ class _PooledConnection:
         for cursor in self._cursors:
             cursor.close()
         self._connection.rollback()
-        self._pool.append(self._connection)
+        self._pool.append(self)
+
+    def disconnect(self) -> None:
+        self._connection.close()
 
 
 class SqlitePool:
@@ -70,7 +80,7 @@ class SqlitePool:
         self._path = Path(tempfile.mkdtemp(dir=self._template.parent)) / "convenor.db"
         shutil.copyfile(self._template, self._path)
         self._opened: list[sqlite3.Connection] = []
-        self._idle: dict[bool, list[sqlite3.Connection]] = {True: [], False: []}
+        self._idle: dict[bool, list[_PooledConnection]] = {True: [], False: []}
         """Idle connections, by whether they are writers."""
         self._admin = sqlite3.connect(self._path, isolation_level=None, cached_statements=512)
         self._admin.execute(_DISABLE_SYNC)
@@ -153,7 +163,7 @@ class SqlitePool:
             return _CONNECT(database, writes=writes)
         idle = self._idle[writes]
         try:
-            connection = idle.pop()
+            return idle.pop()
         except IndexError:
             self._opened.append(connection := _CONNECT(database, writes=writes))
             connection.execute(_DISABLE_SYNC)
@@ -161,5 +171,6 @@ class SqlitePool:
 
     def close(self) -> None:
         """Close the pool's own connection and all idle ones."""
-        for connection in (self._admin, *self._idle[True], *self._idle[False]):
-            connection.close()
+        self._admin.close()
+        for connection in (*self._idle[True], *self._idle[False]):
+            connection.disconnect()

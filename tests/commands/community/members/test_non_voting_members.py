@@ -16,8 +16,10 @@ from storage.polls import voter_rolls
 from storage.rotation import turns
 from tests.support.harness import World
 from tests.support.scenarios.elections import OPEN_ELECTION_LINE, nominate_selves
+from tests.support.snapshot import cached_setup
 
 
+@cached_setup
 async def start(world: World, options: str = "") -> None:
     """Create a group with the voters Ana and Ben, in whose lunch poll Zed has voted."""
     ana, ben, zed = world.get_actors("ana", "ben", "zed")
