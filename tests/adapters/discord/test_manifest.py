@@ -103,7 +103,9 @@ def test_everything_is_localized_for_every_supported_locale() -> None:
 @pytest.mark.parametrize("language", sorted({*map_locales_to_languages().values()} - {"en"}))
 def test_language_names_every_noun_and_verb(language: str) -> None:
     words = {word for name in (*get_manifest().specs_by_name, *TYPED_PATHS) for word in name.split()}
-    assert load_vocabulary(language).parsed_toml["commands"].keys() == {*words, "command"}
+    assert load_vocabulary(language).parsed_toml["commands"].keys() == {*words, "command"}, (
+        f"Update [commands] in commands/locales/{language}/typed.toml."
+    )
 
 
 def test_translated_names_do_not_collide() -> None:
