@@ -307,11 +307,42 @@ def test_third_holder_keeps_a_turn_when_the_first_holder_leaves() -> None:
     assert assigned.holders[1:] == shown[1:]
 
 
+def make_shown_turns(people: list[PoolMember]) -> list[FutureTurn]:
+    """Build weekly turns for which the given people are shown, one after the other."""
+    shown = [(member.as_turn_holder,) for member in people]
+    return [
+        FutureTurn(starts_at=START + week * WEEK, holders=holders, shown_holders=holders)
+        for week, holders in enumerate(shown)
+    ]
+
+
+@pytest.mark.parametrize("regions", ["aaaa", "abcd"])
+@pytest.mark.parametrize("has_accepted", [False, True])
+def test_departure_gives_nobody_two_turns_in_a_row(regions: str, *, has_accepted: bool) -> None:
+    people = [member._replace(region=region) for member, region in zip(make_pool(4), regions, strict=True)]
+    turns = make_shown_turns(people * 2)
+    turns[3] = replace(turns[3], is_assigned=has_accepted)
+    for seed in "abcdef":
+        plan = plan_turns(people[1:], OrderOptions(tiebreak_seed=seed), [], turns)
+        assert all(first.holders != second.holders for first, second in pairwise(plan))
+
+
+@pytest.mark.parametrize("size", [2, 3, 4])
+def test_skipped_week_gives_nobody_two_turns_in_a_row(size: int) -> None:
+    people = make_pool(size)
+    turns = make_shown_turns(people * 3)
+    del turns[1]
+    plan = plan_turns(people, OrderOptions(), [], turns)
+    assert all(first.holders != second.holders for first, second in pairwise(plan))
+
+
 def make_disturbed_plan(random: Random) -> tuple[list[PoolMember], OrderOptions, list[FutureTurn]]:
     """Build a rotation of any kind, with absences, in which some turns are fixed and anybody is shown."""
+    group_count = random.randint(1, 4)
+    sizes = random.choices((1, 1, 2, 4), k=group_count) if group_count > 1 else [random.randint(2, 7)]
     people = [
         member._replace(region=random.choice("ab"), absences=((since, since + random.randrange(4) * WEEK),))
-        for member in make_pool(*random.choices((1, 1, 2, 4), k=random.randint(2, 4)))
+        for member in make_pool(*sizes)
         for since in [START + random.randrange(8) * WEEK]
     ]
     random.shuffle(people)

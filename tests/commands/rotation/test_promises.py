@@ -66,6 +66,8 @@ def check_list_is_the_order(history: History) -> None:
 
 def check_each_group_has_one_turn_a_round(history: History) -> None:
     """No group is planned again while another is still due, unless that one is away or has a neighbouring turn."""
+    if not history.has_groups:
+        return
     for role in (role for role, setup in history.setups.items() if not setup.listed and setup.seats == 1):
         for number, timeline in enumerate(list_timelines(history, role), 1):
             served = set[str]()
@@ -77,6 +79,30 @@ def check_each_group_has_one_turn_a_round(history: History) -> None:
                     }
                     assert {GROUP_OF[name] for name in turn.available - resting} <= served | following, (number, role)
                 served = {group} if group in served else served | {group}
+
+
+def check_nobody_gets_two_turns_in_a_row(history: History) -> None:
+    """Without groups or a list, no departure or skipped date plans somebody twice running while others can serve.
+
+    After a swap or late cover, a turn counts for its former holder. A shown turn can stay before an accepted one.
+    """
+    if history.has_groups:
+        return
+    traded = set[str]()
+    for number, step in enumerate(history.steps, 1):
+        traded.update(step.turn_ids if step.act in (Act.SWAP, Act.LATE_COVER) else ())
+        for role, setup in history.setups.items():
+            if setup.listed or step.act not in (Act.LEAVE, Act.CHANGE_DATES):
+                continue
+            turns = [(key, turn) for key, turn in step.after.turns.items() if turn.role == role]
+            for (key, first), (next_key, second) in pairwise(turns):
+                repeated = first.holders & second.holders
+                planned = second
+                if second.state != TurnStatus.PLANNED and setup.seats == 1:
+                    planned = first
+                    repeated -= step.before.turns.get(key, first).holders
+                has_choice = planned.state == TurnStatus.PLANNED and len(planned.available) >= 3 * setup.seats
+                assert not (repeated and has_choice) or traded & {key, next_key}, (number, key, next_key)
 
 
 def check_answers_move_nobody_else(history: History) -> None:
@@ -103,6 +129,7 @@ CHECKS = (
     check_loss_of_a_turn_is_told,
     check_list_is_the_order,
     check_each_group_has_one_turn_a_round,
+    check_nobody_gets_two_turns_in_a_row,
     check_answers_move_nobody_else,
     check_undo_restores_the_plan,
 )
@@ -113,8 +140,11 @@ CHECKS = (
 @pytest.mark.parametrize(
     ("length", "quiet_weeks"), [pytest.param(14, 1, marks=pytest.mark.ci), pytest.param(50, 8, marks=pytest.mark.slow)]
 )
-async def test_rotations_keep_their_promises(world: World, seed: int, length: int, quiet_weeks: int) -> None:
-    history = await play_history(world, seed, length=length, quiet_weeks=quiet_weeks)
+@pytest.mark.parametrize("has_groups", [True, False])
+async def test_rotations_keep_their_promises(
+    world: World, seed: int, length: int, quiet_weeks: int, *, has_groups: bool
+) -> None:
+    history = await play_history(world, seed, length=length, quiet_weeks=quiet_weeks, has_groups=has_groups)
     for check in CHECKS:
         check(history)
 

@@ -153,6 +153,7 @@ def read_scene(tx: UnitOfWork, now: datetime) -> Scene:
 class History:
     world: World
     random: Random
+    has_groups: bool
     steps: list[Step] = field(default_factory=list)
     setups: dict[str, RotationSetup] = field(default_factory=dict)
     """By role."""
@@ -196,7 +197,7 @@ class History:
     async def create(self) -> None:
         role = ROLES[len(self.setups)]
         every = self.random.choice(("monday", "monday", "meeting", "meeting", "2 weeks", "month"))
-        entries = self.random.choice(((), self.scene.members or FOUNDERS, FOUNDERS.values()))
+        entries = self.random.choice(((), self.scene.members or FOUNDERS, FOUNDERS.values() if self.has_groups else ()))
         listed = self.random.sample(sorted(set(entries)), self.random.choice((3, 4))) if entries else []
         self.setups[role] = setup = RotationSetup(listed, self.random.choice((1, 1, 1, 2)))
         pool = ", ".join(listed) or "everyone"
@@ -262,7 +263,7 @@ class History:
 
     async def join(self) -> None:
         name = self.random.choice([*NEWCOMERS])
-        await self.send(Act.JOIN, name, f'/member join "{NEWCOMERS[name]}"')
+        await self.send(Act.JOIN, name, f'/member join "{NEWCOMERS[name]}"' if self.has_groups else "/member join")
 
     async def leave(self) -> None:
         name = self.choose_member()
@@ -271,11 +272,12 @@ class History:
             await self.record("+2h", await self.world.advance(hours=2), Act.LEAVE, name)
 
 
-async def play_history(world: World, seed: int, *, length: int, quiet_weeks: int) -> History:
+async def play_history(world: World, seed: int, *, length: int, quiet_weeks: int, has_groups: bool) -> History:
     """Let the group act `length` times at random, and then do nothing for some weeks."""
-    zed, *_ = await create_group(world, members=FOUNDERS)
+    members = FOUNDERS if has_groups else dict.fromkeys(FOUNDERS, "")
+    zed, *_ = await create_group(world, members=members, stakeholders="" if has_groups else "none")
     await zed.send('/meet "Call" "every thursday 14:00"')
-    history = History(world, Random(seed))
+    history = History(world, Random(seed), has_groups)
     weights = {
         history.wait: 7,
         history.accept: 4,
