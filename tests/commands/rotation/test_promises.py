@@ -105,6 +105,21 @@ def check_nobody_gets_two_turns_in_a_row(history: History) -> None:
                 assert not (repeated and has_choice) or traded & {key, next_key}, (number, key, next_key)
 
 
+def check_short_absence_costs_no_month(history: History) -> None:
+    """Only each member's first absence is checked, because later ones can merge with it."""
+    absentees = set[str]()
+    for number, step in enumerate(history.steps, 1):
+        if step.act is Act.SHORT_ABSENCE and step.actor not in absentees:
+            for role in (role for role, setup in history.setups.items() if setup.is_monthly):
+                turns = {key: turn for key, turn in step.before.turns.items() if turn.role == role}
+                is_shortened = any(turn.midpoint - turn.starts_at < 14 * DAY for turn in turns.values())
+                for key, turn in () if is_shortened else turns.items():
+                    after = step.after.turns[key]
+                    assert (after.holders, after.accepted) == (turn.holders, turn.accepted), (number, key)
+        if step.act in (Act.SHORT_ABSENCE, Act.LONG_ABSENCE):
+            absentees.add(step.actor)
+
+
 def check_answers_move_nobody_else(history: History) -> None:
     for number, step in enumerate(history.steps, 1):
         if step.act in HARMLESS_ACTS:
@@ -130,6 +145,7 @@ CHECKS = (
     check_list_is_the_order,
     check_each_group_has_one_turn_a_round,
     check_nobody_gets_two_turns_in_a_row,
+    check_short_absence_costs_no_month,
     check_answers_move_nobody_else,
     check_undo_restores_the_plan,
 )

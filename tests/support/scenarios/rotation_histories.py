@@ -10,6 +10,7 @@ from random import Random  # noqa: TID251 - the history is seeded
 from sqlmodel import col, select
 
 from bot.dates.series import find_break
+from commands.rotation.domain.confirmation import get_absence_tolerance
 from storage.account.notifications import NotifiedItem
 from storage.groups.tables import Membership
 from storage.members import people
@@ -38,7 +39,9 @@ class Act(Enum):
     EARLY_COVER = auto()
     LATE_COVER = auto()
     RECLAIM = auto()
-    ABSENCE = auto()
+    SHORT_ABSENCE = auto()
+    """An absence of at most ten days."""
+    LONG_ABSENCE = auto()
     JOIN = auto()
     LEAVE = auto()
     CHANGE_DATES = auto()
@@ -61,7 +64,7 @@ class SeenTurn:
     backup: str | None
     meeting_number: int | None
     available: frozenset[str]
-    """The participants who could serve at its start."""
+    """The participants who are neither too new for it, nor away for too long."""
 
 
 @dataclass(frozen=True)
@@ -113,6 +116,7 @@ class RotationSetup:
     listed: list[str]
     """The people or stakeholder groups as they were typed, if any."""
     seats: int
+    is_monthly: bool
 
 
 def read_scene(tx: UnitOfWork, now: datetime) -> Scene:
@@ -127,6 +131,7 @@ def read_scene(tx: UnitOfWork, now: datetime) -> Scene:
     for turn in turns.list_unfinished(tx, 1):
         states = {holder.participant.name: holder.state for holder in turn.holders}
         participants = [member for member in pool_by_id[turn.rotation_id] if member.is_taking_part]
+        tolerance = get_absence_tolerance(turn.rotation, turn.ends_at - turn.starts_at)
         seen[turn.short_id] = SeenTurn(
             role=turn.rotation.role,
             starts_at=turn.starts_at,
@@ -140,7 +145,9 @@ def read_scene(tx: UnitOfWork, now: datetime) -> Scene:
             ),
             backup=turn.backup.name if turn.backup else None,
             meeting_number=turn.meeting_number,
-            available=frozenset(member.name for member in participants if member.can_serve_at(turn.starts_at)),
+            available=frozenset(
+                member.name for member in participants if member.can_serve_at(turn.starts_at, tolerance)
+            ),
         )
     days = [now + count * DAY for count in range(5)]
     holidays = people.get_group(tx, 1).holidays
@@ -199,7 +206,7 @@ class History:
         every = self.random.choice(("monday", "monday", "meeting", "meeting", "2 weeks", "month"))
         entries = self.random.choice(((), self.scene.members or FOUNDERS, FOUNDERS.values() if self.has_groups else ()))
         listed = self.random.sample(sorted(set(entries)), self.random.choice((3, 4))) if entries else []
-        self.setups[role] = setup = RotationSetup(listed, self.random.choice((1, 1, 1, 2)))
+        self.setups[role] = setup = RotationSetup(listed, self.random.choice((1, 1, 1, 2)), every == "month")
         pool = ", ".join(listed) or "everyone"
         line = f'/rotation create role:{role} every:"every {every}" pool:"{pool}" holders:{setup.seats}'
         assert await self.send(Act.CREATE, "zed", line)
@@ -251,7 +258,8 @@ class History:
 
     async def go_away(self) -> None:
         day = self.choose_day()
-        await self.send(Act.ABSENCE, self.choose_member(), f"/member away since:{day} until:{day + 9 * DAY}")
+        act, days = self.random.choice(((Act.SHORT_ABSENCE, 2), (Act.SHORT_ABSENCE, 9), (Act.LONG_ABSENCE, 20)))
+        await self.send(act, self.choose_member(), f"/member away since:{day} until:{day + days * DAY}")
 
     async def change_dates(self) -> None:
         day = self.choose_day()

@@ -1,0 +1,80 @@
+"""A short absence does not cost a long turn."""
+
+from __future__ import annotations
+
+import pytest
+
+from storage.rotation import turns
+from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.rotations import list_turn_holders, read_inbox_text
+
+
+async def create_rotation(world: World, every: str = "month") -> list[Actor]:
+    """Let Ben, Cleo and Dan take turns from 1 January, which is in 31 days. Return Ana, who coordinates, and them."""
+    actors = await create_group(world)
+    await actors[0].send(f'/rotation create role:host every:"every {every}" starts:2027-01-01 pool:"@ben, @cleo, @dan"')
+    return actors
+
+
+@pytest.mark.parametrize(
+    ("every", "since", "until", "holder"),
+    [
+        ("month", "2026-12-10", "2027-01-15", "ben"),
+        ("month", "2027-01-01", "2027-01-16", "cleo"),
+        ("month", "2027-01-07", "2027-01-28", "cleo"),
+        ("year", "2027-01-01", "2027-01-31", "ben"),
+        ("year", "2027-01-01", "2027-02-05", "cleo"),
+        ("4 weeks", "2027-01-01", "2027-01-02", "cleo"),
+        ("10 days", "2027-01-01", "2027-01-02", "cleo"),
+    ],
+)
+async def test_long_turn_tolerates_half_its_length_up_to_a_month(
+    world: World, every: str, since: str, until: str, holder: str
+) -> None:
+    _, ben, *_ = await create_rotation(world, every)
+    reply = await ben.send(f"/away since:{since} until:{until}")
+    assert (await list_turn_holders(world))[0] == holder
+    assert ("/rotation decline T-1" in reply.text) == (holder == "ben")
+
+
+async def test_long_absence_later_in_a_turn_is_covered_when_it_begins(world: World) -> None:
+    _, ben, cleo, _ = await create_rotation(world)
+    assert "keep" not in (await ben.send("/away since:2027-01-11 until:2027-01-31")).text
+    await world.advance(days=41)
+    await cleo.send("/rotation accept T-1")
+    assert (await list_turn_holders(world))[0] == "cleo"
+
+
+async def test_coordinator_who_records_absences_reads_of_each_kept_turn(world: World) -> None:
+    ana, *_ = await create_rotation(world)
+    await ana.send("/away since:2027-01-01 until:2027-01-03 who:@ben")
+    reply = await ana.send("/away since:2027-04-01 until:2027-04-03 who:@ben")
+    assert reply.text.count("ben keeps") == 2
+
+
+async def test_running_turn_goes_back_to_its_briefly_absent_holder_but_to_no_absent_stand_in(world: World) -> None:
+    ana, ben, cleo, _ = await create_rotation(world)
+    await world.advance(days=33)
+    await ben.send("/away until:2027-01-06")
+    await cleo.send("/away until:2027-01-06")
+    await ana.send("/rotation assign T-1 @cleo", expect="refusal")
+    await ana.send("/rotation assign T-1 @dan")
+    await ana.click("Undo")
+    assert (await list_turn_holders(world))[0] == "ben"
+
+
+async def test_backup_is_not_about_to_leave_for_most_of_the_turn(world: World) -> None:
+    _, _, cleo, _ = await create_rotation(world)
+    await world.advance(days=31)
+    await cleo.send("/away since:2027-01-05 until:2027-01-30")
+    (running,) = await world.read_db(lambda tx: turns.list_running(tx, 1))
+    assert running.backup is not None
+    assert running.backup.name == "dan"
+
+
+async def test_start_of_an_unanswered_turn_is_told_once_and_leaves_the_inbox(world: World) -> None:
+    _, ben, *_ = await create_rotation(world)
+    messages = (await world.advance(days=43)).list_dms("ben")
+    assert sum("You are host" in text for text in messages) == 1
+    assert "You are host" not in await read_inbox_text(ben)
