@@ -129,3 +129,13 @@ async def test_coinciding_list_is_shifted_on_its_page(site: Site, ana: WebClient
         await journey.press("Start one place later")
         await expect(journey.toast).to_contain_text("Undo")
         await expect(journey.page.locator("main")).not_to_contain_text("coincides")
+
+
+@pytest.mark.parametrize("width", [390, 1366])
+async def test_turns_have_equal_bars_and_whole_names(site: Site, ana: WebClient, browser: Browser, width: int) -> None:
+    await site.world.get_actor("ana").send("/member add @oluwadamilola government")
+    async with open_journey(browser, ana, PATH, width=width) as journey:
+        bars = journey.page.locator(".timeline .turn:visible")
+        assert "oluwadamilola" in await bars.all_inner_texts()
+        widths = await bars.evaluate_all("bars => bars.flatMap(bar => [bar.clientWidth, bar.scrollWidth])")
+        assert max(widths) - min(widths) <= 1
