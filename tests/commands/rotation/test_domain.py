@@ -404,7 +404,7 @@ def test_turn_is_unassigned_if_nobody_is_available() -> None:
 
 @settings(max_examples=4)
 @given(st.lists(st.integers(1, 3), min_size=2, max_size=5), SEEDS, SEEDS)
-def test_parallel_rotations_never_share_a_holder_and_stay_fair(
+def test_undisturbed_rotations_among_stakeholder_groups_avoid_double_roles_and_stay_fair(
     sizes: list[int], first_seed: str, second_seed: str
 ) -> None:
     """The second rotation is planned around the first, which is fixed several turns ahead."""
