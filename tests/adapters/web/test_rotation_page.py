@@ -132,10 +132,11 @@ async def test_coinciding_list_is_shifted_on_its_page(site: Site, ana: WebClient
 
 
 @pytest.mark.parametrize("width", [390, 1366])
-async def test_turns_have_equal_bars_and_whole_names(site: Site, ana: WebClient, browser: Browser, width: int) -> None:
+async def test_turns_have_equal_bars_of_one_line(site: Site, ana: WebClient, browser: Browser, width: int) -> None:
     await site.world.get_actor("ana").send("/member add @oluwadamilola government")
     async with open_journey(browser, ana, PATH, width=width) as journey:
         bars = journey.page.locator(".timeline .turn:visible")
         assert "oluwadamilola" in await bars.all_inner_texts()
         widths = await bars.evaluate_all("bars => bars.flatMap(bar => [bar.clientWidth, bar.scrollWidth])")
         assert max(widths) - min(widths) <= 1
+        assert len(set(await bars.evaluate_all("bars => bars.map(bar => bar.clientHeight)"))) == 1
