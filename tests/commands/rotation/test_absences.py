@@ -64,6 +64,17 @@ async def test_running_turn_goes_back_to_its_briefly_absent_holder_but_to_no_abs
     assert (await list_turn_holders(world))[0] == "ben"
 
 
+async def test_former_holder_volunteers_while_everybody_is_briefly_away(world: World) -> None:
+    ana, ben, cleo = await create_group(world, members={"ana": "", "ben": "government", "cleo": "civil society"})
+    await ana.send('/rotation create role:host every:"every month" starts:2026-12-05 pool:"government, civil society"')
+    await ben.send("/rotation decline T-1")
+    await world.advance(days=6)
+    await ben.send("/away until:2026-12-10")
+    await cleo.send("/away until:2026-12-10")
+    await ben.send("/rotation accept T-1")
+    assert (await list_turn_holders(world))[0] == "ben"
+
+
 async def test_backup_is_not_about_to_leave_for_most_of_the_turn(world: World) -> None:
     _, _, cleo, _ = await create_rotation(world)
     await world.advance(days=31)
