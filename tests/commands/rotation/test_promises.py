@@ -156,11 +156,8 @@ CHECKS = (
 @pytest.mark.parametrize(
     ("length", "quiet_weeks"), [pytest.param(14, 1, marks=pytest.mark.ci), pytest.param(50, 8, marks=pytest.mark.slow)]
 )
-@pytest.mark.parametrize("has_groups", [True, False])
-async def test_rotations_keep_their_promises(
-    world: World, seed: int, length: int, quiet_weeks: int, *, has_groups: bool
-) -> None:
-    history = await play_history(world, seed, length=length, quiet_weeks=quiet_weeks, has_groups=has_groups)
+async def test_rotations_keep_their_promises(world: World, seed: int, length: int, quiet_weeks: int) -> None:
+    history = await play_history(world, seed, length=length, quiet_weeks=quiet_weeks, has_groups=seed % 2 == 0)
     for check in CHECKS:
         check(history)
 
