@@ -164,6 +164,17 @@ async def test_meeting_form_changes_the_series_only_if_its_box_is_ticked(ana: Sl
     assert "Later meetings now have the subject “Plenary”." in reply.text
 
 
+@pytest.mark.parametrize("time", ["to friday", "by 1 day"])
+async def test_form_for_a_typed_day_names_the_meeting_and_keeps_the_line(ana: SlackUser, time: str) -> None:
+    await ana.run_command('meet "Call" "every thursday 14:00"')
+    view = await ana.open_modal(f"meeting move thursday {time} chair:me reason:Strike")
+    assert "Call, " in str(view)
+    await ana.submit_modal(view, {})
+    details = (await ana.run_command("meeting show M-1")).text
+    for expected in ("4 Dec", "14:00", "Ana", "Strike"):
+        assert expected in details
+
+
 # Failures
 
 
