@@ -35,7 +35,7 @@ def cancel_meeting(ctx: Context, command: CancelMeeting) -> tuple[MeetingChange,
 
 
 def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> tuple[MeetingChange, Meeting | None]:
-    """Record that a meeting whose time has come was not held. Its card changes, and nobody is notified.
+    """Record that a meeting whose time has come was not held. Members are notified only if its series ends too.
 
     Raises:
         CommandError: Its minutes show that it was held, or its series is to be cancelled but has moved on.
@@ -53,6 +53,7 @@ def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> tuple[MeetingCha
     if command.series:
         meeting.resumes_after = None
         if following := meetings.find_following(ctx.tx, meeting):
+            notifications.notify_schedule_change(ctx, following)
             scheduling.save_cancellation(ctx, following, command.reason)
     upcoming = None if has_ended else scheduling.announce_following(ctx, meeting)
     change = undoing.make_change(ctx, before, meeting, None)

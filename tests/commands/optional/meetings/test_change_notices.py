@@ -1,0 +1,69 @@
+"""Members hear when a series' next call changes. The scenarios begin during the call of Thursday 3 December 2026."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import create_group
+
+CHANGES = [
+    ("/meeting cancel M-2 confirmed:yes", "Cancelled"),
+    ('/meeting edit M-2 "11 dec"', "Moved to Fri 11 Dec"),
+    ('/meeting series M-2 skip:"10 dec"', "Moved to Thu 17 Dec"),
+    ('/meeting series M-1 every:"every wednesday 14:00"', "Moved to Wed 9 Dec"),
+    ("/meeting cancel M-1 series:yes", "Cancelled"),
+    ('/group pause "9 dec to 11 dec"', "Moved to Thu 17 Dec"),
+    ('/group pause "9 dec to 3 jan"', "Cancelled"),
+    ("/group settings zone:Europe/Paris", "Moved to Thu 10 Dec"),
+]
+
+
+@pytest.fixture
+async def ana(world: World) -> Actor:
+    ana, *_ = await create_group(world, members={"ana": "government", "ben": "government"})
+    await ana.send('/meet "Call" "every thursday 14:00 until 31 december"')
+    await world.advance(days=2, hours=5, minutes=5)
+    return ana
+
+
+@pytest.mark.parametrize(("line", "news"), CHANGES)
+async def test_others_are_told_once(world: World, ana: Actor, line: str, news: str) -> None:
+    await ana.send(line)
+    later = await world.advance(days=3)
+    (message,) = later.list_dms("ben")
+    assert news in message
+    assert "It was Thu 10 Dec" in message
+    assert news not in "".join(later.list_dms("ana"))
+
+
+@pytest.mark.parametrize("line", [line for line, _ in CHANGES])
+async def test_prompt_undo_tells_nobody(world: World, ana: Actor, line: str) -> None:
+    await ana.send(line)
+    await world.advance(minutes=1)
+    await ana.click("Undo")
+    assert not (await world.advance(days=3)).list_dms("ben")
+
+
+@pytest.mark.parametrize("line", [line for line, _ in CHANGES])
+async def test_late_undo_is_announced(world: World, ana: Actor, line: str) -> None:
+    await ana.send(line)
+    await world.advance(minutes=5)
+    await ana.click("Undo")
+    (message,) = (await world.advance(days=3)).list_dms("ben")
+    assert "Thu 10 Dec" in message
+    assert "Cancelled" not in message
+
+
+async def test_skipping_a_later_date_tells_nobody(world: World, ana: Actor) -> None:
+    await ana.send('/meeting series M-1 skip:"17 dec"')
+    assert not (await world.advance(days=3)).list_dms("ben")
+
+
+@pytest.mark.parametrize(("minutes", "former"), [(1, "Thu 10 Dec"), (5, "Sat 12 Dec")])
+async def test_second_move_names_the_day_that_members_knew(world: World, ana: Actor, minutes: int, former: str) -> None:
+    await ana.send('/meeting edit M-2 "12 dec"')
+    await world.advance(minutes=minutes)
+    await ana.send('/meeting edit M-2 "11 dec"')
+    (message,) = (await world.advance(days=3)).list_dms("ben")
+    assert f"It was {former}" in message
