@@ -211,3 +211,18 @@ async def test_voter_chooses_a_stakeholder_group_once(site: Site) -> None:
     (receipt,) = site.mail_server.take_emails()
     assert "government" in get_email_text(receipt)
     assert (await phone.click("Send", question, pick="2", expect="refusal")).status == 403
+
+
+async def test_chair_who_sends_apologies_needs_a_session_to_decline_the_turn(site: Site) -> None:
+    _, kaja = await add_coordinator_without_chat(site)
+    ana = site.world.get_actor("ana")
+    await ana.send('/meet "Call" "every thursday 14:00 starting 10 dec"')
+    await ana.send('/rotation create facilitator "every meeting" pool:"Kaja, ben"')
+    phone = site.make_client()
+
+    page = await phone.click("Send apologies", await phone.get(await wait_for_link(site, "Respond")))
+    assert "To decline the turn, sign in" in page.visible_text
+
+    page = await submit_command(kaja, "meeting apologies", meeting="M-1")
+    await kaja.click("Decline turn", page)
+    assert "Facilitator: ben" in (await ana.send("/agenda")).text

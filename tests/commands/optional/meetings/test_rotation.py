@@ -95,3 +95,26 @@ async def test_backup_is_not_asked_again_because_of_new_dates(world: World, sche
     changed = await ana.send(line)
     later = await world.advance(days=6)
     assert "You are the backup" not in "".join([*changed.list_dms("cleo"), *later.list_dms("cleo")])
+
+
+@pytest.mark.parametrize(
+    ("schedule", "edit", "is_offered"),
+    [
+        ("every meeting", "link:Hotel", True),
+        ("every meeting", "chair:@ben", True),
+        ("every meeting", "chair:@dan", False),
+        ("every month starting today", "link:Hotel", False),
+    ],
+)
+async def test_apologies_offer_to_decline_only_the_turn_to_chair_that_call(
+    world: World, schedule: str, edit: str, *, is_offered: bool
+) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/meet "Plenary" "every thursday 14:00"')
+    await ana.send(f'/rotation create facilitator "{schedule}" pool:"@ben, @cleo"')
+    await world.advance(hours=1)
+    assert "Facilitator: ben" in (await ana.send("/agenda")).text
+    await ana.send(f"/meeting edit M-1 {edit}")
+    assert "Decline turn" not in (await ana.send("/meeting rsvp M-1 apologies @ben")).text
+    assert "Decline turn" not in (await ben.send("/meeting rsvp M-1 attending")).text
+    assert ("Decline turn" in (await ben.send("/apologies")).text) == is_offered
