@@ -67,3 +67,25 @@ async def test_second_move_names_the_day_that_members_knew(world: World, ana: Ac
     await ana.send('/meeting edit M-2 "11 dec"')
     (message,) = (await world.advance(days=3)).list_dms("ben")
     assert f"It was {former}" in message
+
+
+@pytest.mark.parametrize(
+    ("lines", "has_moved"),
+    [
+        (['edit M-2 "every thursday 16:00 starting 10 dec"'], True),
+        (['series M-1 every:"every wednesday 14:00"'], True),
+        (['series M-2 every:"every other thursday 14:00" starts:"17 dec"', 'series M-2 starts:"10 dec"'], True),
+        (['edit M-2 "11 dec" series:yes'], False),
+        (['series M-2 skip:"10 dec"'], False),
+        (['edit M-2 "every wednesday 14:00"', 'edit M-2 "11 dec"'], False),
+    ],
+)
+async def test_notice_says_if_the_whole_series_has_moved(
+    world: World, ana: Actor, lines: list[str], *, has_moved: bool
+) -> None:
+    messages = []
+    for line in lines:
+        await ana.send(f"/meeting {line}")
+        messages += (await world.advance(minutes=5)).list_dms("ben")
+    assert len(messages) == len(lines)
+    assert ("whole series" in messages[-1]) == has_moved
