@@ -89,3 +89,33 @@ async def test_notice_says_if_the_whole_series_has_moved(
         messages += (await world.advance(minutes=5)).list_dms("ben")
     assert len(messages) == len(lines)
     assert ("whole series" in messages[-1]) == has_moved
+
+
+@pytest.mark.parametrize(("minutes", "message_count"), [(1, 0), (5, 1)])
+@pytest.mark.parametrize("change", ['skip:"10 dec"', 'every:"every wednesday 14:00" link:Hotel'])
+async def test_undo_during_a_call_restores_the_replies_to_the_next(
+    world: World, ana: Actor, change: str, minutes: int, message_count: int
+) -> None:
+    await world.get_actor("ben").send("/apologies M-2")
+    before = await ana.send("/meeting show M-2")
+    await ana.send(f"/meeting series M-1 {change}")
+    await world.advance(minutes=minutes)
+    await ana.click("Undo")
+    assert (await ana.send("/meeting show M-2")).text == before.text
+    assert len((await world.advance(days=3)).list_dms("ben")) == message_count
+
+
+async def test_skipping_a_later_date_keeps_a_moved_call_and_its_replies(world: World, ana: Actor) -> None:
+    await ana.send('/meeting edit M-2 "11 dec"')
+    await world.get_actor("ben").send("/apologies M-2")
+    await ana.send('/meeting series M-1 skip:"24 dec"')
+    details = await ana.send("/meeting show M-2")
+    assert "Fri 11 Dec" in details.text
+    assert "Apologies: ben" in details.text
+
+
+async def test_undo_during_a_call_does_not_bring_back_a_cancelled_date(ana: Actor) -> None:
+    await ana.send("/meeting cancel M-2 confirmed:yes")
+    await ana.send('/meeting series M-1 every:"every wednesday 14:00"')
+    await ana.click("Undo")
+    assert "Thu 17 Dec" in (await ana.send("/meeting show M-3")).text
