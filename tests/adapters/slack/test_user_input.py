@@ -175,6 +175,15 @@ async def test_form_for_a_typed_day_names_the_meeting_and_keeps_the_line(ana: Sl
         assert expected in details
 
 
+@pytest.mark.parametrize("change", ["", "link:Hotel"])
+async def test_form_for_a_typed_day_has_the_series_box_and_no_other_meeting(ana: SlackUser, change: str) -> None:
+    await ana.run_command('meet "Call" "every thursday 14:00"')
+    await ana.run_command('meet "Board" "10 dec 18:00"')
+    view = await ana.open_modal(f"meeting edit thursday {change}")
+    assert "Also change later meetings" in str(view)
+    assert "Board" not in str(view)
+
+
 # Failures
 
 
