@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import socket
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -64,7 +65,12 @@ async def submit_line(client: WebClient, token: str, line: str) -> WebPage:
 
 
 @pytest.mark.sqlite
-async def test_every_writing_command_ends_with_a_toast_or_in_a_sheet(site: Site) -> None:
+async def test_every_writing_command_ends_with_a_toast_or_in_a_sheet(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # The script's webhook must fail without asking a real name server.
+    resolve = socket.getaddrinfo
+    monkeypatch.setattr(socket, "getaddrinfo", lambda host, port, *_: resolve(host, port, flags=socket.AI_NUMERICHOST))
     await create_group(site.world, members=dict.fromkeys(MEMBERS, GOVERNMENT))
     clients = {name: await sign_in_as(site, name) for name in MEMBERS}
     remaining = {
