@@ -26,12 +26,17 @@ Each release since 0.5.0 wrote a folder `monsoon`, with the database, a backup a
 
 In 0.6.0, the facilitators' stakeholder groups have an order, and M-2 has its own place, chair and note-taker. Eve is a
 non-voting member. Kaja has voted No by a link, and her receipt waits for the mail server.
+
+The group in `0.6.0/waiting` has made its first decision. Cleo has agreed to P-2, an open consensus poll. Five strangers
+have chosen Pizza in P-3, so Kim's choice of Salad awaits approval. Ben will miss the first four days of three monthly
+turns. Cleo has been asked to cover T-1 as chair, Dan has agreed to cover R-2, and the offer of R-3 has moved to Ana.
 """
 
 from __future__ import annotations
 
 import json
 import lzma
+from collections.abc import AsyncIterator
 from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import sha256
@@ -300,6 +305,75 @@ async def test_receipt_chair_and_listed_order_of_0_6_0_are_kept(empty_database_u
 
         await site.world.advance(days=14)
         assert await list_turn_holders(site.world) == [*sent["facilitators"], "ben", "cleo"]
+
+
+@pytest.fixture
+async def waiting_group(empty_database_url: str) -> AsyncIterator[World]:
+    """Upgrade the group in `0.6.0/waiting`, and run it from the moment at which it was saved."""
+    folder = DATA_DIR / "0.6.0/waiting"
+    sent = json.loads((folder / "sent.json").read_bytes())
+    now = datetime.fromisoformat(sent["saved_at"])
+    database = Database(empty_database_url)
+    load_saved_database(database, folder)
+    migrate_database(database, now)
+    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
+        yield site.world
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_consensus_poll_of_0_6_0_admits_a_late_objector(waiting_group: World) -> None:
+    eve = waiting_group.get_actor("eve")
+    await eve.send("/vote P-2 agree", expect="refusal")
+    await eve.send('/object P-2 "The figures are old."')
+
+    posts = "\n".join((await waiting_group.advance(days=8)).channel_posts)
+
+    assert "No consensus. eve objected." in posts
+    assert "2 of 5 responded" in (await eve.send("/poll show P-2")).text
+    await assert_verified(waiting_group)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_vote_of_an_applicant_of_0_6_0_counts_after_approval(waiting_group: World) -> None:
+    ana, lea = waiting_group.get_actors("ana", "lea")
+    await lea.send("/vote P-3 Pizza")
+    await waiting_group.advance(days=2)
+    assert "Pizza: 6\nSalad: 0" in (await ana.send("/poll show P-3")).text
+    assert "kim has asked to join" in (await ana.send("/inbox")).text
+
+    await ana.send("/member approve @kim")
+
+    assert "Pizza: 6\nSalad: 1" in (await ana.send("/poll show P-3")).text
+    assert "1 of 4 responded" in (await ana.send("/poll show P-2")).text
+    await assert_verified(waiting_group)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_briefly_absent_holder_of_0_6_0_keeps_only_the_turn_that_has_not_moved(waiting_group: World) -> None:
+    cleo = waiting_group.get_actor("cleo")
+    assert "You are the backup" in (await cleo.send("/inbox")).text
+
+    days = await waiting_group.advance(days=5)
+
+    assert [(await list_turn_holders(waiting_group, number))[0] for number in (1, 2, 3)] == ["ben", "dan", "ana"]
+    assert "Facilitator from Sat 5 Dec\nYour turn." in "\n".join(days.list_dms("ben"))
+    assert "You are the backup" not in (await cleo.send("/inbox")).text
+    await cleo.send("/rotation accept T-1", expect="refusal")
+    await assert_verified(waiting_group)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_backup_who_accepts_a_cover_request_of_0_6_0_keeps_the_turn(waiting_group: World) -> None:
+    await waiting_group.get_actor("cleo").send("/rotation accept T-1")
+
+    await waiting_group.advance(days=10)
+
+    assert (await list_turn_holders(waiting_group))[:2] == ["cleo", "ben"]
+    await assert_verified(waiting_group)
 
 
 async def assert_monsoon_continues(world: World, sent: dict[str, Any]) -> None:
