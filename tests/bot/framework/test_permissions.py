@@ -92,7 +92,7 @@ async def test_pending_member_can_use_only_public_commands(world: World) -> None
     assert permitted == declared
     await ana.send('/poll "Tea?"')
     for line in ("/member list", "/vote P-1 yes", '/comment P-1 "Too hot"', '/object P-1 "Too hot"'):
-        assert "once your membership is approved" in (await eve.send(line, expect="refusal")).text, line
+        assert "your membership is approved" in (await eve.send(line, expect="refusal")).text, line
     assert (await eve.send("/join", expect="refusal")).text.startswith("Your request to join Tea is awaiting approval.")
     assert (await eve.send("/join none")).text.startswith("Membership ended.")
     assert "Only members can do this." in (await eve.send("/member list", expect="refusal")).text

@@ -143,3 +143,22 @@ async def test_former_voter_is_no_latecomer(world: World, name: str, line: str) 
     await start(world)
     await world.get_actor(name).send(line)
     assert "] Object" not in (await world.get_actor("ben").send("/poll P-2")).text
+
+
+@pytest.mark.parametrize("line", [OBJECTION, '/vote P-2 object "We need it"'])
+async def test_applicant_is_told_that_approval_must_come_before_the_close(world: World, line: str) -> None:
+    ana, fay = await start(world, arrival=ARRIVALS["stranger"])
+    await ana.send("/group settings joining:approved")
+    await fay.send(line, expect="refusal")
+    assert "before the poll closes" in (await fay.click("Government")).text
+    await world.advance(days=7, hours=1)
+    await ana.send("/member approve @fay")
+    assert await has_passed(world)
+    assert await count_roll(world) == 4
+
+
+async def test_applicant_is_promised_no_objection_to_a_counted_vote(world: World) -> None:
+    ana, fay = await start(world, '/poll "Drop the charter?"', ARRIVALS["stranger"])
+    await ana.send("/group settings joining:approved")
+    await fay.send("/join government")
+    assert "will be posted" not in (await fay.send(OBJECTION, expect="refusal")).text
