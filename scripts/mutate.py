@@ -54,7 +54,7 @@ AREAS = {
     },
     "rotation": {
         "commands/rotation": "jobs handlers/edit handlers/turns",
-        "commands/rotation/domain": "confirmation next_turn order plan roster schedule",
+        "commands/rotation/domain": "confirmation next_turn order/[a-z]* plan roster schedule",
         "commands/rotation/services": "answers participation planning swaps",
     },
     "disclosure": {

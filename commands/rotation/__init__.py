@@ -1,5 +1,5 @@
 """Rotation of facilitation and other roles across stakeholder groups.
 
-`domain/order.py` decides who is next, `services/planning.py` keeps the upcoming turns in line with that
+`domain/order` decides who is next, `services/planning.py` keeps the upcoming turns in line with that
 order, and `jobs.py` offers, starts and finishes each turn.
 """

@@ -16,15 +16,9 @@ from hypothesis import strategies as st
 from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import DayRange, Series
 from bot.ids import ParticipantNumber
-from commands.rotation.domain.order import (
-    FutureTurn,
-    HolderChanges,
-    OrderOptions,
-    PastTurn,
-    PlannedAssignment,
-    estimate_turns_before,
-    plan_turns,
-)
+from commands.rotation.domain.order.forecast import estimate_turns_before
+from commands.rotation.domain.order.inputs import FutureTurn, HolderChanges, OrderOptions, PastTurn
+from commands.rotation.domain.order.planner import PlannedAssignment, plan_turns
 from commands.rotation.domain.schedule import TurnPeriod, TurnSchedule
 from storage.rotation.pools import PoolMember, TurnHolder
 from storage.rotation.rotations import TurnSharingRule

@@ -9,7 +9,7 @@ import pytest
 
 from bot.errors import ErrorCode
 from bot.framework.summaries import SummaryContext
-from commands.rotation.domain.order import PastTurn
+from commands.rotation.domain.order.inputs import PastTurn
 from commands.rotation.selectors.plans import load_active_states
 from storage.rotation import rotations, turns
 from storage.session import UnitOfWork
