@@ -48,7 +48,7 @@ AREAS = {
     "scheduling": {
         "bot": "dates/recurrence dates/series jobs/scheduler",
         "commands/action_items": "domain jobs services/due_dates",
-        "commands/digests": "domain jobs",
+        "commands/digests": "domain/[a-z]* jobs",
         "commands/polls": "jobs domain/periods selectors/delivery",
         "commands/reminders": "domain jobs",
     },

@@ -17,7 +17,7 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.digests import schemas, views
 from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
-from commands.digests.domain import DigestItem
+from commands.digests.domain.sections import DigestItem
 from commands.digests.selectors.content import collect_archived_issue, collect_digest, make_caller_context
 from commands.digests.selectors.schedules import (
     find_next_time,

@@ -18,7 +18,7 @@ from bot.i18n import Text
 from bot.parse.series import get_next_occurrence, make_series
 from bot.ports.queues import QueuePriority
 from commands.common.context import Context
-from commands.digests.domain import MAX_CLOCK_DIFFERENCE
+from commands.digests.domain.periods import MAX_CLOCK_DIFFERENCE
 from commands.digests.selectors.content import collect_digest, select_unreported_poll_keys
 from commands.digests.selectors.schedules import (
     find_schedule,

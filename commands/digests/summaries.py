@@ -14,7 +14,7 @@ from bot.rendering.phrases import format_overflow_count
 from commands.action_items.commands import ListActionItems
 from commands.common.context import Context
 from commands.digests.commands import ShowDigest
-from commands.digests.domain import MAX_LINES_PER_SECTION
+from commands.digests.domain.sections import MAX_LINES_PER_SECTION
 from commands.digests.views import render_row
 from commands.polls.commands.viewing import ListPolls
 from commands.reminders.commands import ListReminders

@@ -10,7 +10,7 @@ from bot.dates.recurrence import parse_recurrence
 from bot.dates.series import Series
 from bot.framework.summaries import SummaryItem
 from bot.i18n import Text
-from commands.digests.domain import is_news, is_weekly
+from commands.digests.domain.periods import is_news, is_weekly
 from storage.digests.schedules import DigestSchedule, ScheduleAudience
 
 

@@ -1,0 +1,114 @@
+"""The content of a digest, which has two sources.
+
+A `SummaryItem` is what a feature reports about the group, such as "P-1 closes on Friday". An `InboxItem` is addressed
+to the reader, such as "Vote on P-1", and can come from any of their groups. Within a group, items with the same short
+id are about the same thing.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from bot.domain.members import GroupProfile
+from bot.framework.inbox import InboxItem, Rank
+from bot.framework.summaries import SummaryItem
+from bot.frozen import frozen
+
+DigestItem = SummaryItem | InboxItem
+
+MAX_LINES_PER_SECTION = 5
+"""The number of lines that a message shows of each kind. The rest are counted."""
+
+
+@frozen(kw_only=True)
+class DigestContent:
+    """Everything that a digest tells one reader about a period. No section is shortened yet."""
+
+    group: GroupProfile
+    since: datetime
+    """The start of the period, exclusive."""
+    end: datetime
+    is_for_coordinator: bool = False
+    requests: tuple[InboxItem, ...] = ()
+    """What the reader's inbox asks them to do."""
+    urgent: tuple[SummaryItem, ...] = ()
+    """For a coordinator, whatever else needs their attention."""
+    notices: tuple[InboxItem, ...] = ()
+    """The news of the reader's daily message."""
+    decided: tuple[SummaryItem, ...]
+    undecided: tuple[SummaryItem, ...]
+    records: tuple[SummaryItem, ...] = ()
+    """The new or corrected records that are not final yet."""
+    decision_count: int = 0
+    """The number of new decisions, without records."""
+    record_count: int = 0
+    """The number of new records, whichever sections have their rows."""
+    polls_at_risk: tuple[SummaryItem, ...] = ()
+    """The open polls that are blocked, in their last call or short of votes."""
+    answers: tuple[SummaryItem, ...] = ()
+    people: tuple[SummaryItem, ...] = ()
+    """Who joined, left or moved."""
+    low_turnout: tuple[SummaryItem, ...] = ()
+    unreached: tuple[SummaryItem, ...] = ()
+    """For a coordinator, the counts of members who get no notifications, and of unanswered invitations."""
+    overdue: tuple[SummaryItem, ...] = ()
+    stale: tuple[SummaryItem, ...] = ()
+    """The tasks that are so long overdue that they are only counted."""
+    finished: tuple[SummaryItem, ...] = ()
+    due_soon: tuple[SummaryItem, ...] = ()
+    undated: tuple[SummaryItem, ...] = ()
+    member_states: tuple[SummaryItem, ...] = ()
+    """The members who are not notified. Only a full digest names them."""
+    progress: tuple[SummaryItem, ...] = ()
+    updates: tuple[SummaryItem, ...] = ()
+    meetings: tuple[InboxItem, ...] = ()
+    """The meetings that the reader's daily message announces."""
+    key_dates: tuple[SummaryItem, ...] = ()
+    upcoming: tuple[SummaryItem, ...] = ()
+    """Open polls and other deadlines."""
+    has_news: bool = False
+    """Whether it is worth sending. A standing warning alone is not."""
+
+    def is_from_group(self, item: InboxItem) -> bool:
+        """Return whether an item belongs to the digest's group. Otherwise its short id means something else."""
+        return item.group_id == self.group.id
+
+    @property
+    def duties(self) -> tuple[DigestItem, ...]:
+        """What is asked of the reader, personally or as a coordinator."""
+        return *self.requests, *self.urgent
+
+    @property
+    def stuck(self) -> tuple[SummaryItem, ...]:
+        """What is held up. `remove_repeats` takes the reader's own duties out of it."""
+        ended = (item for item in self.undecided if item.is_urgent)
+        return *self.polls_at_risk, *ended, *self.overdue
+
+    @property
+    def to_resolve(self) -> tuple[SummaryItem, ...]:
+        """What is held up until the reader steps in."""
+        return tuple(item for item in self.stuck if self._can_resolve(item))
+
+    @property
+    def waiting(self) -> tuple[SummaryItem, ...]:
+        """What is held up, and waits for somebody else."""
+        return tuple(item for item in self.stuck if not self._can_resolve(item))
+
+    def _can_resolve(self, item: SummaryItem) -> bool:
+        """Return whether the reader can act on a row. One that can only be opened is news."""
+        return self.is_for_coordinator and any(not button.path.endswith(" show") for button in item.buttons)
+
+    @property
+    def needs_you(self) -> tuple[DigestItem, ...]:
+        """What the reader has to act on. The subject, the headline and the page all count this."""
+        return self.duties + self.to_resolve
+
+    @property
+    def results(self) -> tuple[SummaryItem, ...]:
+        """The results that leave nothing to do, decisions first."""
+        return *self.decided, *(item for item in self.undecided if not item.is_urgent)
+
+
+def is_meeting(item: InboxItem) -> bool:
+    """Return whether an item announces a meeting, which a digest lists with what is coming."""
+    return item.policy.rank in (Rank.MEETING, Rank.MOVED_MEETING)
