@@ -1,3 +1,3 @@
 """The command engine, which is independent of platforms, database tables and features."""
 
-__version__ = "0.6.0"
+__version__ = "0.6.1"
