@@ -161,4 +161,6 @@ async def test_applicant_is_promised_no_objection_to_a_counted_vote(world: World
     ana, fay = await start(world, '/poll "Drop the charter?"', ARRIVALS["stranger"])
     await ana.send("/group settings joining:approved")
     await fay.send("/join government")
-    assert "will be posted" not in (await fay.send(OBJECTION, expect="refusal")).text
+    refusal = await fay.send(OBJECTION, expect="refusal")
+    assert "will be posted" not in refusal.text
+    assert "] Join" not in refusal.text
