@@ -27,6 +27,8 @@ def cancel_meeting(ctx: Context, command: CancelMeeting) -> tuple[MeetingChange,
     rsvps = meetings.list_rsvps(ctx.tx, meeting.id)
     if ctx.is_undo:
         notifications.retract_announcement(ctx, meeting)
+    elif command.series and meeting.series:
+        notifications.notify_end_of_series(ctx, meeting)
     else:
         notifications.notify_schedule_change(ctx, meeting)
     scheduling.save_cancellation(ctx, meeting, command.reason)
@@ -53,7 +55,7 @@ def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> tuple[MeetingCha
     if command.series:
         meeting.resumes_after = None
         if following := meetings.find_following(ctx.tx, meeting):
-            notifications.notify_schedule_change(ctx, following)
+            notifications.notify_end_of_series(ctx, following)
             scheduling.save_cancellation(ctx, following, command.reason)
     upcoming = None if has_ended else scheduling.announce_following(ctx, meeting)
     change = undoing.make_change(ctx, before, meeting, None)

@@ -119,3 +119,20 @@ async def test_undo_during_a_call_does_not_bring_back_a_cancelled_date(ana: Acto
     await ana.send('/meeting series M-1 every:"every wednesday 14:00"')
     await ana.click("Undo")
     assert "Thu 17 Dec" in (await ana.send("/meeting show M-3")).text
+
+
+@pytest.mark.parametrize("meeting", ["M-1", "M-2"])
+async def test_end_of_a_series_is_told_even_to_those_who_sent_apologies(world: World, ana: Actor, meeting: str) -> None:
+    await ana.send('/meet "Board" "every friday 10:00"')
+    await world.get_actor("ben").send("/apologies M-2")
+    await ana.send(f"/meeting cancel {meeting} series:yes")
+    assert "no longer repeats" in "".join((await world.advance(minutes=5)).list_dms("ben"))
+
+
+async def test_cancelling_single_meetings_announces_no_end_of_a_series(world: World, ana: Actor) -> None:
+    await ana.send('/meet "Board" "4 dec 10:00"')
+    for meeting in ("M-2", "M-3", "M-4"):
+        await ana.send(f"/meeting cancel {meeting} confirmed:yes")
+    (message,) = (await world.advance(minutes=5)).list_dms("ben")
+    assert message.count("Cancelled") >= 3
+    assert "no longer repeats" not in message
