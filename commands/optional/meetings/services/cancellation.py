@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from bot.errors import CommandError
 from bot.i18n import Text
 from commands.common.context import Context
@@ -52,13 +54,13 @@ def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> tuple[MeetingCha
         raise CommandError(text, buttons=(cards.make_meeting_list_button(meeting),))
     before = MeetingSnapshot.model_validate(meeting)
     scheduling.save_cancellation(ctx, meeting, command.reason)
+    following_change = None
     if command.series:
         meeting.resumes_after = None
         if following := meetings.find_following(ctx.tx, meeting):
-            notifications.notify_end_of_series(ctx, following)
-            scheduling.save_cancellation(ctx, following, command.reason)
+            following_change, _ = cancel_meeting(ctx, replace(command, meeting=following))
     upcoming = None if has_ended else scheduling.announce_following(ctx, meeting)
     change = undoing.make_change(ctx, before, meeting, None)
     for item in agenda_items.list_for_meeting(ctx.tx, meeting.id):
         item.taken_up_at = None
-    return change, upcoming
+    return replace(change, following_change=following_change), upcoming

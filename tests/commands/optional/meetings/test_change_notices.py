@@ -92,13 +92,16 @@ async def test_notice_says_if_the_whole_series_has_moved(
 
 
 @pytest.mark.parametrize(("minutes", "message_count"), [(1, 0), (5, 1)])
-@pytest.mark.parametrize("change", ['skip:"10 dec"', 'every:"every wednesday 14:00" link:Hotel'])
+@pytest.mark.parametrize(
+    "change",
+    ['series M-1 skip:"10 dec"', 'series M-1 every:"every wednesday 14:00" link:Hotel', "cancel M-1 series:yes"],
+)
 async def test_undo_during_a_call_restores_the_replies_to_the_next(
     world: World, ana: Actor, change: str, minutes: int, message_count: int
 ) -> None:
     await world.get_actor("ben").send("/apologies M-2")
     before = await ana.send("/meeting show M-2")
-    await ana.send(f"/meeting series M-1 {change}")
+    await ana.send(f"/meeting {change}")
     await world.advance(minutes=minutes)
     await ana.click("Undo")
     assert (await ana.send("/meeting show M-2")).text == before.text
