@@ -63,7 +63,11 @@ def pause_digest(ctx: Context, command: PauseDigest) -> Reply:
 
 @router.command()
 def resume_digest(ctx: Context, command: ResumeDigest) -> Reply:
-    """Take days out of a digest's breaks, or else remove the current or next one."""
+    """Take days out of a digest's breaks, or else remove the current or next one.
+
+    Raises:
+        NothingChanged: It has no such break.
+    """
     audience = ScheduleAudience(command.to)
     series = _get_series(ctx, audience)
     breaks = remove_breaks(ctx, series.breaks, command.days, ctx.group.timezone, field="days")
