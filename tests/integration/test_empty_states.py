@@ -22,6 +22,7 @@ def test_every_kind_with_short_ids_has_an_empty_state() -> None:
     [
         ("/vote yes", ErrorCode.CONFLICT, "no polls", "New poll"),
         ("/poll list", None, "no polls", "New poll"),
+        ("/nominate", ErrorCode.CONFLICT, "no elections", "New election"),
         ("/decision show", ErrorCode.CONFLICT, "no decisions", "Record a decision"),
         ("/action done", ErrorCode.CONFLICT, "no action items", "New action item"),
         ("/reminder cancel", ErrorCode.CONFLICT, "no upcoming reminders", "New reminder"),
@@ -49,14 +50,6 @@ async def test_answer_names_what_is_missing_and_offers_its_form(
     assert missing in answer.text
     assert button in answer.text
     assert "Required fields" in (await ana.click(button, expect="refusal")).text
-
-
-async def test_nomination_misses_an_election_and_offers_no_poll(world: World) -> None:
-    ana, *_ = await create_group(world)
-    answer = await ana.send("/nominate", expect="refusal")
-    assert answer.error_code is ErrorCode.CONFLICT
-    assert "no elections" in answer.text
-    assert "New poll" not in answer.text
 
 
 async def test_button_is_offered_only_to_those_who_may_use_it(world: World) -> None:
