@@ -139,3 +139,20 @@ async def test_cancelling_single_meetings_announces_no_end_of_a_series(world: Wo
     (message,) = (await world.advance(minutes=5)).list_dms("ben")
     assert message.count("Cancelled") >= 3
     assert "no longer repeats" not in message
+
+
+@pytest.mark.parametrize("is_undone", [False, True])
+@pytest.mark.parametrize(("line", "following"), [('cancel M-2 "Holiday"', "M-3"), ('series M-2 skip:"10 dec"', "M-2")])
+async def test_skipping_a_date_during_a_call_brings_back_no_other(
+    world: World, ana: Actor, line: str, following: str, *, is_undone: bool
+) -> None:
+    await ana.send(f"/meeting {line}")
+    await world.get_actor("ben").send(f"/apologies {following}")
+    await ana.send('/meeting series M-1 skip:"24 dec"')
+    if is_undone:
+        await ana.click("Undo")
+    details = await ana.send(f"/meeting show {following}")
+    assert "Thu 17 Dec" in details.text
+    assert "Apologies: ben" in details.text
+    cancellation = await ana.send(f"/meeting cancel {following} confirmed:yes")
+    assert ("Thu 24 Dec" if is_undone else "Thu 31 Dec") in cancellation.text
