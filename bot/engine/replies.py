@@ -16,7 +16,7 @@ from bot.engine.execution import ExecutionResult
 from bot.engine.forms import can_ask_in_form
 from bot.engine.remedies import offer_remedies
 from bot.engine.transactions import Transactions, get_lane
-from bot.errors import CommandError, FieldError, FormRequired, MembershipRequiredError
+from bot.errors import CommandError, FieldError, FormRequired
 from bot.framework import error_replies
 from bot.framework.buttons import make_details_button
 from bot.framework.delivery_status import add_delivery_status
@@ -96,7 +96,7 @@ async def _ask_for_correction(
     if lookup := prompts.find_lookup_for_unknown_id(db.registry, reply, prepared):
         try:
             return await db.write(prepared, lambda ctx, _: prompts.offer_entities(ctx, reply, prepared, lookup))
-        except MembershipRequiredError:  # A newcomer's joining was rolled back with the command.
+        except CommandError:  # A membership or role that came with the command was rolled back with it.
             return reply
     if is_omitted or (is_mistyped and prompts.can_correct_in_form(reply, prepared)):
         with suppress(CommandError):  # The form would be refused too, so the error is sent without it.
