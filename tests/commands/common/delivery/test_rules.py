@@ -53,6 +53,14 @@ def test_limit_counts_one_senders_other_messages_of_the_day(third: Notification,
     assert apply_delays(recipient, time) == expected
 
 
+@pytest.mark.parametrize(("days_left", "days_waited"), [(1, 7), (2, 1), (3, 2), (8, 7)])
+def test_item_over_the_limit_waits_as_long_as_its_deadline_allows(days_left: int, days_waited: int) -> None:
+    others = [replace(SENT, message_subject=subject) for subject in ("first", "second", "third")]
+    recipient = Recipient(replace(WEEKLY, quiet_weekdays=frozenset({1})), (), lambda: others)
+    send_at, _ = timing.get_announcement_time(recipient, Speed.AT_ONCE, MONDAY, MONDAY + days_left * DAY)
+    assert send_at == MONDAY + days_waited * DAY
+
+
 def test_invitee_gets_one_email_a_day_and_nothing_at_once() -> None:
     last_emails = (None, MONDAY - DAY, MONDAY - MINUTE)
     assert [apply_daily_limit(DAILY, MONDAY, last) for last in last_emails] == [MONDAY, MONDAY, MONDAY + DAY]
