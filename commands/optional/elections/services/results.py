@@ -171,8 +171,11 @@ def _end_term(ctx: Context, poll: Poll, election: Election, candidate: Candidate
     member = memberships.find_latest_by_number(tx, election.group_id, candidate.participant_number)
     assert member is not None, "a membership is never deleted"
     if _is_for_officers(election):
-        office_changes.disqualify_member(ctx, member, election.role, election.term_ends_at)
-    if office_changes.end_term(ctx, member, election.role):
+        held_office = office_changes.vote_out(ctx, member, election.role, election.term_ends_at)
+    else:
+        held_office = office_changes.end_term(ctx, member, election.role)
+    if held_office:
         candidate.has_term_ended = True
-        facts = {"participant": member.participant_number, **Office.after_term(member).audit_facts}
+        office = Office(memberships.get_membership_row(tx, member.id).role)
+        facts = {"participant": member.participant_number, **office.audit_facts}
         audit.log_event(ctx, ElectionAudit.TERM_ENDED, poll, facts, actor=None)

@@ -8,6 +8,10 @@ import pytest
 
 from bot.contracts.interactions import Form
 from bot.domain.members import Role
+from bot.ids import ParticipantNumber
+from storage import audit
+from storage.audit_kinds import ElectionAudit
+from storage.members import memberships
 from tests.support.harness import Actor, Expectation, InteractionResult, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.new_groups import read_memberships
@@ -412,3 +416,30 @@ async def test_administrator_has_no_membership_to_show(world: World) -> None:
     await create_group(world)
     refused = await send_as_administrator(world.get_actor("root"), "/member show", expect="refusal")
     assert "You are not a member of Tea." in refused.text
+
+
+@pytest.mark.parametrize("role", ["coordinator", "facilitator"])
+@pytest.mark.all_modules
+async def test_platform_role_does_not_keep_a_replaced_holder_in_office(
+    world: World, steering_group: list[Actor], role: str
+) -> None:
+    ana, ben, chi, *_ = steering_group
+    await ana.send(f"/member role @ben {role} until:2027-01-31")
+    await open_nominations(ana, chi, role=role)
+    await ben.send("/member resign confirmed:yes")
+    await ben.add_platform_role("@staff")
+    await ana.send(f"/member role @staff {role}")
+    await advance_past_poll(world)
+    await cast_ballots("P-3", "yes", *steering_group)
+
+    result = await advance_past_poll(world)
+
+    assert "ben" in result.get_poll_outcome()
+    assert not any("Slack or Discord roles" in post for post in result.posts)
+    await ben.send('/action add "Hand over"')  # The platform reports his role again.
+    member = await world.read_db(lambda tx: memberships.find_by_number(tx, 1, ParticipantNumber(2)))
+    assert member is not None
+    assert (member.name, member.effective_role) == ("ben", Role.MEMBER)
+    entries = await world.read_db(lambda tx: list(audit.iter_entries(tx, 1, 0)))
+    (ending,) = (entry for entry in entries if entry.kind == ElectionAudit.TERM_ENDED)
+    assert (await world.read_db(lambda tx: audit.get_facts(tx, 1, ending.seq)))["role"] == Role.MEMBER
