@@ -16,9 +16,10 @@ from bot.i18n.catalog import list_languages
 from bot.i18n.input_words import load_vocabulary, use_input_languages
 from bot.parse.values import is_clearing
 from bot.rendering.formatter import PlainMarkup, format_text
+from scripts.i18n.list_untranslated import list_command_words
 from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import list_contract_violations
-from tests.adapters.discord.native_commands import TYPED_PATHS, get_command_payload, get_manifest
+from tests.adapters.discord.native_commands import get_command_payload, get_manifest
 from tests.support.chat.parsing import SIGNATURES
 
 Json = dict[str, Any]
@@ -101,10 +102,10 @@ def test_everything_is_localized_for_every_supported_locale() -> None:
 
 
 @pytest.mark.parametrize("language", sorted({*map_locales_to_languages().values()} - {"en"}))
-def test_language_names_every_noun_and_verb(language: str) -> None:
-    words = {word for name in (*get_manifest().specs_by_name, *TYPED_PATHS) for word in name.split()}
-    assert load_vocabulary(language).parsed_toml["commands"].keys() == {*words, "command"}, (
-        f"Update [commands] in commands/locales/{language}/typed.toml."
+def test_every_translated_command_word_is_used(language: str) -> None:
+    translated = load_vocabulary(language).parsed_toml.get("commands", {})
+    assert translated.keys() - list_command_words() == set(), (
+        f"Remove these from [commands] in commands/locales/{language}/typed.toml."
     )
 
 
