@@ -37,11 +37,20 @@ from adapters.slack.rendering import (
     render_plain_text_object,
     split_into_section_blocks,
 )
-from bot.blocks import Block, Divider, Footnote, Quote, disambiguate_labels
+from bot.blocks import Block, ButtonRow, Divider, Footnote, Paragraph, Quote, disambiguate_labels
 from bot.contracts.arguments import join_list, split_list
-from bot.contracts.interactions import FieldType, Form, FormField, Suggestion, UserLocale, list_param_names_of_field
+from bot.contracts.interactions import (
+    FieldType,
+    Form,
+    FormField,
+    Response,
+    Suggestion,
+    UserLocale,
+    list_param_names_of_field,
+)
 from bot.dates.timezones import get_timezone
 from bot.errors import FieldError
+from bot.framework.buttons import EDIT_DRAFT_PATH, list_buttons, make_edit_draft_button
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Text
 from bot.parse.values import DEFAULT_CHOICE_KEYWORD
@@ -62,6 +71,8 @@ EXPAND_ACTION_ID = "expand"
 PREVIEW_ACTION_ID = "preview"
 INACTIVE_ACTION_ID_PREFIX = "inactive"
 """Marks the controls of a previewed card, because Slack cannot disable them."""
+_MAX_SHORT_ERRORS_LENGTH = 1500
+"""Characters in all of a form's errors that always fit into a frame of Socket Mode. An emoji takes 12 bytes there."""
 
 _REQUIRED = Text("This field is required.")
 _WORKING = Text("Your request is being processed. You can close this window, and you will receive a private reply.")
@@ -240,6 +251,22 @@ def render_loading_modal(locale: UserLocale, origin: ModalOrigin) -> Json:
     }
 
 
+def render_placeholder_modal(response: Response, origin: ModalOrigin, external_id: str) -> Json:
+    """Render the small view that a modal shows until a large response arrives.
+
+    In case it never does, the view has the button that reopens what was typed. It has no other, so that nothing is
+    confirmed unseen.
+    """
+    if isinstance(response, Form):
+        buttons = [make_edit_draft_button(Text("Open form"), response.draft_key)]
+    else:
+        offered = (button for block in response.blocks for button in list_buttons(block))
+        buttons = [button for button in offered if button.path == EDIT_DRAFT_PATH]
+    notice = Paragraph(Text("The reply is loading. If it does not appear here, look for a private message."))
+    view = render_reply_modal((notice, ButtonRow(buttons)), response.locale, origin)
+    return {**view, "external_id": external_id, "clear_on_close": not buttons}
+
+
 # Inputs
 
 
@@ -400,6 +427,12 @@ def format_input_errors(field_errors: Sequence[FieldError], names: Sequence[str]
             text = Text("{name} {error}", name=Code(f"{error.field}:"), error=error.text)
         by_name.setdefault(input_name or names[-1], []).append(format_text(text, locale, PLAIN_MARKUP))
     return {name: truncate_text(" ".join(texts), limits.MAX_INPUT_LABEL_LENGTH) for name, texts in by_name.items()}
+
+
+def shorten_input_errors(errors_by_block_id: Mapping[str, str]) -> dict[str, str]:
+    """Shorten a form's errors, so that together they fit into an acknowledgement in Socket Mode."""
+    max_length = _MAX_SHORT_ERRORS_LENGTH // len(errors_by_block_id)
+    return {name: truncate_text(text, max_length) for name, text in errors_by_block_id.items()}
 
 
 def needs_suggestion_buttons(field_errors: Sequence[FieldError], names: Sequence[str]) -> bool:
