@@ -31,6 +31,11 @@ from storage.session import UnitOfWork
 
 _CONNECT_TIMEOUT_SECONDS: Final = 40
 _POLL_INTERVAL_SECONDS: Final = 0.5
+_INSTRUCTIONS: Final = (
+    "In the channel, select “Open the test form”, and submit it within two minutes.\n"
+    "The button should begin with a picture of a slice of pizza. If it shows “:pizza:” or no picture, emoji in"
+    " polls' options will look wrong too, so please say so in a bug report."
+)
 
 
 class _CheckOnlyEngine(Engine[UnitOfWork]):
@@ -63,8 +68,8 @@ async def wait_for_round_trip(
                 database = await _connect(settings, platform, stack)
             except (PlatformSettingsError, TimeoutError) as error:
                 raise GatewayError(str(error) or "no connection was opened") from error
-        await show_button(make_edit_draft_button(verbatim_text("Open the test form"), key))
-        print("In the channel, select “Open the test form”, and submit it within two minutes.", file=sys.stderr)
+        await show_button(make_edit_draft_button(verbatim_text("🍕 Open the test form"), key))
+        print(_INSTRUCTIONS, file=sys.stderr)
         while not health.has_draft(database, key):  # noqa: ASYNC110 - another process writes it
             await asyncio.sleep(_POLL_INTERVAL_SECONDS)
 
