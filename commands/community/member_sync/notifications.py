@@ -1,10 +1,11 @@
-"""Inbox items about deactivated members, deleted roles and groups without a coordinator."""
+"""Inbox items about deactivated members, hidden channels, deleted roles and groups without a coordinator."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import partial
 
+from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
 from bot.framework.calls import button_for, unparsed
 from bot.framework.inbox import ONLY_VERSION, InboxItem, make_version
 from bot.i18n import Plural, Text
@@ -14,7 +15,7 @@ from commands.community.groups.commands import ShowManageMenu
 from commands.community.member_sync.commands import ReplaceDeletedRole
 from commands.community.members.commands import ListMembers, RemoveMembers
 from storage.groups import groups
-from storage.members import role_mappings, sync_state
+from storage.members import lockdown_notices, role_mappings, sync_state
 from storage.session import UnitOfWork
 
 MAX_NAMES_LISTED = 5
@@ -43,6 +44,33 @@ def list_inbox_items(ctx: Context) -> Iterable[InboxItem]:
     for group_id in sorted(group_ids):
         yield from _list_deactivated_items(ctx.tx, group_id)
         yield from _list_deleted_role_items(ctx.tx, group_id)
+
+
+def list_lockdown_items(ctx: Context) -> Iterable[InboxItem]:
+    """Yield an item for each channel that has recently been hidden from most of a group that the caller coordinates.
+
+    The item lapses, because a channel for officers stays hidden on purpose.
+    """
+    period = NEW_ITEM_NOTIFICATION_WINDOW if ctx.is_planning_notifications else NEWS_PERIOD
+    for notice in lockdown_notices.list_notices(ctx.tx, ctx.person_id):
+        if notice.created_at + period <= ctx.now:
+            continue
+        show = button_for(Text("View members"), ListMembers, notice.group_id)
+        yield InboxItem(
+            Text(
+                "Most voters cannot see {channel}",
+                channel=f"#{notice.channel_name}" if notice.channel_name else notice.channel,
+            ),
+            (show,),
+            news=Text(
+                "While that is so, members who lose access to it can still read and vote."
+                " If anyone has left, remove them from the group."
+            ),
+            key=f"lockdown {notice.channel}",
+            group_id=notice.group_id,
+            version=make_version(notice.created_at),
+            open_button=show,
+        )
 
 
 def _list_deactivated_items(tx: UnitOfWork, group_id: int) -> Iterator[InboxItem]:
