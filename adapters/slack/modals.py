@@ -264,7 +264,8 @@ def render_placeholder_modal(response: Response, origin: ModalOrigin, external_i
         buttons = [button for button in offered if button.path == EDIT_DRAFT_PATH]
     notice = Paragraph(Text("The reply is loading. If it does not appear here, look for a private message."))
     view = render_reply_modal((notice, ButtonRow(buttons)), response.locale, origin)
-    return {**view, "external_id": external_id, "clear_on_close": not buttons}
+    is_finished = not isinstance(response, Form) and response.is_successful  # Otherwise a form below it stays open.
+    return {**view, "external_id": external_id, "clear_on_close": is_finished}
 
 
 # Inputs

@@ -11,7 +11,10 @@ from slack_bolt.async_app import AsyncAck
 from sqlmodel import select
 
 from adapters.slack.limits import MAX_INPUT_LENGTH
+from adapters.slack.modals import ModalOrigin, render_placeholder_modal
 from adapters.slack.socket_mode import SocketModeConnection
+from bot.contracts.interactions import Reply
+from bot.errors import ErrorCode
 from bot.framework.context import INBOX_LIMIT
 from bot.i18n.catalog import list_languages
 from commands.polls.commands.params import MAX_BACKGROUND_LENGTH, MAX_QUESTION_LENGTH
@@ -210,6 +213,14 @@ async def test_input_survives_if_only_the_acknowledgement_arrives(
     slack.rejected_block_types = set()
     assert len(placeholder.buttons) == 1, "nothing can be confirmed unseen"
     assert get_input(await reopen_form(ana, placeholder), "items") == items
+
+
+@pytest.mark.parametrize(("error_code", "closes_form"), [(None, True), (ErrorCode.INCOMPLETE, False)])
+def test_closing_a_placeholder_keeps_an_unfinished_form_below_it(
+    error_code: ErrorCode | None, closes_form: bool
+) -> None:
+    placeholder = render_placeholder_modal(Reply((), error_code=error_code), ModalOrigin(""), "key")
+    assert placeholder["clear_on_close"] is closes_form
 
 
 async def test_large_view_stays_in_the_acknowledgement_over_http(
