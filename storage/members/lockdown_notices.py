@@ -51,6 +51,11 @@ def delete_notice(session: Session, channel: ChannelRef, account: AccountRef) ->
     vault.delete_value(session, f"{_NAMESPACE_PREFIX}{channel}", str(account))
 
 
+def delete_channel_notices(session: Session, channel: ChannelRef) -> None:
+    """Delete all notices about a channel."""
+    session.exec(sa.delete(VaultEntry).where(col(VaultEntry.namespace) == f"{_NAMESPACE_PREFIX}{channel}"))
+
+
 def list_notices(session: Session, person_id: PersonId) -> list[LockdownNotice]:
     """List a person's notices in the groups that they coordinate, by channel."""
     rows = session.exec(LOCKDOWN_INBOX_QUERY.order_by(col(GroupChannel.address)), params={"person": person_id})
