@@ -63,7 +63,7 @@ def list_lockdown_items(ctx: Context) -> Iterable[InboxItem]:
             ),
             (show,),
             news=Text(
-                "While that is so, members who lose access to it can still read and vote."
+                "While that is so, members who lose access to all of the group’s channels can still read and vote."
                 " If anyone has left, remove them from the group."
             ),
             key=f"lockdown {notice.channel}",
