@@ -163,6 +163,24 @@ async def test_overdue_item_is_news_only_once(world: World) -> None:
     assert "1 action item is over two weeks overdue" in (await ana.send("/digest show")).text
 
 
+@pytest.mark.parametrize(
+    ("line", "news"),
+    [
+        ('/action note A-1 "Halfway."', "Halfway."),
+        ("/action done A-1", "1 action item done"),
+        ('/rotation create role:scribe every:"every thursday" pool:@ben', "Scribe: ben"),
+    ],
+)
+async def test_one_piece_of_news_is_enough_for_a_digest(world: World, line: str, news: str) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/action "Draft the survey" @ben "20 january"')
+    assert not list_digests(await world.advance(days=7))
+
+    await ana.send(line)
+
+    assert [news in text for text in list_digests(await world.advance(days=7))] == [True]
+
+
 async def test_digest_reports_progress(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/digest schedule "every monday 9:00" to:channel')
