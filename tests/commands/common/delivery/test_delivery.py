@@ -53,6 +53,16 @@ async def test_weekly_recipient_is_notified_and_reminded_of_an_action_item(tea: 
     assert ["Overdue" in message.text for message in tea.list_messages("ben", "Draft")] == [False, False, True, True]
 
 
+@pytest.mark.xfail(reason="The reminder of the former deadline counts for the new one.", raises=AssertionError)
+async def test_weekly_recipient_who_extends_a_poll_is_reminded_of_its_new_deadline(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", "/settings messages:weekly")
+    await tea.send("ben", '/poll open "Adopt?" closes:"8 december 12:00"')
+    await advance_to(tea, 7, 15)
+    await tea.send("ben", '/poll extend P-1 until:"11 december 12:00" reason:"More time"')
+    await advance_to(tea, 11, 11)
+    assert tea.list_times("ben", "Adopt?") == ["Mon 7 09:00", "Thu 10 09:00"]
+
+
 async def test_another_action_item_does_not_displace_a_reminder(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/action add "Draft" who:@ben due:"13 december"')
     await advance_to(tea, 9, 10)
