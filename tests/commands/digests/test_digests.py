@@ -9,7 +9,7 @@ import pytest
 
 from bot.errors import ErrorCode
 from tests.support.harness import Actor, InteractionResult, World
-from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import list_audit_facts
 
 
@@ -179,6 +179,38 @@ async def test_one_piece_of_news_is_enough_for_a_digest(world: World, line: str,
     await ana.send(line)
 
     assert [news in text for text in list_digests(await world.advance(days=7))] == [True]
+
+
+@pytest.mark.parametrize(("votes", "informed"), [("", ["dm:ana", "dm:ben"]), ("votes:secret", [])])
+async def test_digest_names_an_outvoted_stakeholder_group_unless_that_reveals_a_secret_vote(
+    world: World, votes: str, informed: list[str]
+) -> None:
+    ana, ben, cleo = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": CIVIL})
+    await ben.send("/digest subscribe")
+    await ana.send('/digest schedule "every monday 9:00" to:channel')
+    await ana.send(f'/poll open "Tea?" closes:friday {votes}')
+    for voter, choice in ((ana, "yes"), (ben, "yes"), (cleo, "no")):
+        await voter.send(f"/vote P-1 {choice}")
+    await world.advance_to(datetime(2026, 12, 7, 8, tzinfo=UTC))
+
+    monday = await world.advance(hours=1)
+
+    digests = {channel: monday.get_post(channel) for channel in ("dm:ana", "dm:ben", "#main")}
+    assert all("2 to 1" in text for text in digests.values())
+    assert [channel for channel, text in digests.items() if CIVIL in text.lower()] == informed
+
+
+@pytest.mark.all_modules
+async def test_digest_lists_a_later_meeting_when_it_is_new_and_when_it_is_near(world: World) -> None:
+    ana, *_ = await create_group(world)
+    days = ("16 Dec", "18 Dec", "30 Dec")
+    for day in days:
+        await ana.send(f'/meet "{day} 10:00"')
+
+    first, second = list_digests(await world.advance(days=14))
+
+    assert [day in first for day in days] == [True, True, True]
+    assert [day in second for day in days] == [True, True, False]
 
 
 async def test_digest_reports_progress(world: World) -> None:
