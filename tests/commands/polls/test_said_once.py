@@ -141,7 +141,7 @@ async def test_whole_rule_is_one_button_away(world: World) -> None:
     await ana.send('/poll "Adopt?" threshold:2/3')
     for actor in (ana, ben):
         await actor.send("/vote P-1 yes")
-    rule = "2/3 of the votes, excluding abstentions. At least 2 people must vote."
+    rule = "2/3 of the votes (excluding abstentions). At least 2 people must vote."
     assert "version 1" not in await read(ben)
     assert rule in (await ben.click("View voters")).text
     assert "version 1 of the decision rules" in await fetch_page_as(ben, "/~1/P-1")

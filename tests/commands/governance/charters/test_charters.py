@@ -49,7 +49,7 @@ async def test_previewing_a_preset_changes_nothing(world: World) -> None:
     shown = (await ana.click("View all rules")).text
     assert "Source: Robert's Rules of Order" in shown
     assert (
-        "2/3 of the votes, excluding abstentions (two-thirds vote: at least two thirds, where rights are"
+        "2/3 of the votes (excluding abstentions) (two-thirds vote: at least two thirds, where rights are"
         " limited)" in shown
     )
     assert not [kind for kind in await list_audit_kinds(world) if kind.startswith("charter")]
@@ -144,7 +144,7 @@ async def test_poll_cannot_loosen_the_charter(world: World) -> None:
     for parameters, expected in [
         (
             "threshold:1/2",
-            "Your group’s decision rules require 2/3 of the votes, excluding abstentions (two-thirds vote",
+            "Your group’s decision rules require 2/3 of the votes (excluding abstentions) (two-thirds vote",
         ),
         ("quorum:1/3", "Your group’s decision rules require 1/2 (set by the group)"),
         (
