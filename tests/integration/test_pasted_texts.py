@@ -446,7 +446,8 @@ def test_every_menu_offers_every_meaning_and_its_default_is_accepted() -> None:
 )
 def test_bare_line_among_details_is_kept_and_marked(text: str, marked: list[str]) -> None:
     pasted = PastedMemberList(text)
-    assert [person.name for row in pasted.rows for person in pasted.parse_row(row) if person.doubts] == marked
+    people = [person for row in pasted.rows for person in pasted.parse_row(row)]
+    assert [person.name for person in people if person.doubts or person.unknown_role] == marked
 
 
 async def test_preview_says_how_a_value_after_the_role_becomes_a_region(world: World) -> None:

@@ -199,7 +199,6 @@ def test_invalid_line_is_rejected(line: str) -> None:
 @pytest.mark.parametrize(
     "line",
     [
-        "ana, government, boss, Africa, Reef",
         "ana, government, member, Africa, ACME, 2028-12-31, more",
         "ana, " + "g" * 101,
         "ana, government, member, " + "r" * 61 + ", Reef",
@@ -209,6 +208,11 @@ def test_invalid_line_is_rejected(line: str) -> None:
 def test_unusable_value_becomes_a_doubt(line: str) -> None:
     (person,) = parse_member_list(line)
     assert len(person.doubts) == 1
+
+
+def test_unknown_role_is_kept_and_gives_no_vote() -> None:
+    (person,) = parse_member_list("ana, government, boss, Africa, Reef")
+    assert (person.role, person.unknown_role) == (Role.OBSERVER, "boss")
 
 
 @given(st.text(st.characters(exclude_characters="\r"), max_size=400))
