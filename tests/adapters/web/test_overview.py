@@ -48,3 +48,19 @@ async def test_checklist_follows_the_group_until_it_is_complete(site: Site) -> N
 
     await founder.send("/rotation create facilitator every:monday")
     assert "Get started" not in (await ana.get("/~1")).all_text
+
+
+async def test_coordinator_reminds_an_assignee_from_the_overdue_card(site: Site) -> None:
+    coordinator, *_ = await create_group(site.world)
+    await coordinator.send('/action add "Book the hall" who:@ben due:tomorrow')
+    await site.world.advance(days=3)
+    bystander = await (await sign_in_as(site, "cleo")).get("/~1")
+    assert not bystander.dom.select("button", text="Remind ben")
+
+    ana = await sign_in_as(site, "ana")
+    page = await ana.get("/~1")
+    assert page.dom.select("#box-A-1"), "she can still tick it off"
+
+    reminded = await ana.click("Remind ben", page)
+    assert reminded.dom.select("#box-A-1")
+    assert any("ana" in text and "Book the hall" in text for text in (await site.world.advance(days=1)).list_dms("ben"))
