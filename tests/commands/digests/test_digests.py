@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from base64 import urlsafe_b64encode
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 
@@ -376,13 +377,16 @@ async def test_first_digest_after_an_hour_names_that_hour(world: World) -> None:
     assert "Digest for Tea · Mon 7 Dec, 08:00–09:00" in titles
 
 
-async def test_last_line_without_links_is_short_and_can_be_verified(world: World) -> None:
+async def test_digest_prints_the_hash_as_verification_does(world: World) -> None:
     ana, *_ = await create_group(world)
-    line = (await ana.send("/digest show")).text.splitlines()[-1]
-    assert len(line) < 64
-    saved = line.removeprefix("Audit log hash: ")
-    assert "has not been altered" in (await ana.send(f"/audit verify hash:{saved}")).text
-    await ana.send(f"/audit verify hash:{saved[:-1]}", expect="refusal")
+    saved = (await ana.send("/digest show")).text.split()[-1]
+    assert saved in (await ana.send("/audit verify")).text.split()
+
+    number, hexadecimal = saved.split("-")
+    as_in_old_digests = f"{number}.{urlsafe_b64encode(bytes.fromhex(hexadecimal)).decode().rstrip('=')}"
+    for form in (saved, as_in_old_digests):
+        assert "has not been altered" in (await ana.send(f"/audit verify hash:{form}")).text
+        await ana.send(f"/audit verify hash:{form[:-1]}", expect="refusal")
 
 
 async def test_last_two_answers_are_quoted_once_and_never_in_the_channel(world: World) -> None:

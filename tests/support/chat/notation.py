@@ -58,7 +58,7 @@ from bot.rendering.plain_text import format_quote, render_table_rows_as_lines
 from tests.adapters.discord.limit_checks import serialize_components
 from tests.support.harness import START
 
-_AUDIT_CHECKPOINT = re.compile(r"\b\d+\.[\w-]{43}")
+_AUDIT_CHECKPOINT = re.compile(r"\b\d+-[0-9a-f]{64}")
 
 
 def format_view(content: Sequence[Block] | Reply | MessageContent | Form) -> str:
