@@ -2,24 +2,22 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from bot.domain.polls.poll_rules import PollRules
 from bot.domain.polls.results import PollResult
 from bot.domain.polls.thresholds import MAJORITY, Threshold, ThresholdBase
 from bot.domain.polls.verdict import ResultReason
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import join_sentences
+from commands.polls.domain.disclosure import MIN_VOTES_FOR_ANONYMITY
 from commands.polls.views.decision_rule import SMALL_GROUPS_ARE_POOLED, format_house_thresholds, format_short_threshold
 
 _ENOUGH_SUPPORT = (ResultReason.PASSED, ResultReason.NO_OPEN_OBJECTION, ResultReason.MOST_VOTES)
+_GROUP_MAY_HAVE_FAILED = (ResultReason.GROUPS_AGAINST, ResultReason.INSUFFICIENT_SUPPORT, ResultReason.NONE_APPROVED)
 _TOO_LITTLE_SUPPORT = (
     ResultReason.REJECTED,
     ResultReason.BELOW_THRESHOLD,
     ResultReason.LEADER_BELOW_THRESHOLD,
-    ResultReason.GROUPS_AGAINST,
-    ResultReason.INSUFFICIENT_SUPPORT,
-    ResultReason.NONE_APPROVED,
+    *_GROUP_MAY_HAVE_FAILED,
 )
 
 
@@ -31,24 +29,23 @@ def format_required_shares(rules: PollRules, result: PollResult) -> LazyText | N
     """
     if result.verdict.reason not in (*_ENOUGH_SUPPORT, *_TOO_LITTLE_SUPPORT):
         return None
-    if not any(any(row.stakeholder_names) for row in result.stakeholder_rows):
-        rules = replace(rules, stakeholder_threshold=None)
-    overall = _find_overall_threshold(rules, result)
-    if not rules.house_thresholds and {overall, rules.stakeholder_threshold} <= {None, MAJORITY}:
+    by_group = _find_group_threshold(rules, result)
+    overall = _find_overall_threshold(rules, result, by_group)
+    if not rules.house_thresholds and {overall, by_group} <= {None, MAJORITY}:
         return None
     sentences: list[LazyText] = []
     if rules.house_thresholds:
         sentences.append(Text("It needed {share}.", share=format_house_thresholds(rules.house_thresholds)))
-    if rules.stakeholder_threshold:
-        sentences.append(_format_group_share(rules.stakeholder_threshold))
+    if by_group:
+        sentences.append(_format_group_share(by_group))
     if overall and (sentences or result.verdict.reason is ResultReason.NO_OPEN_OBJECTION):
         sentences.append(Text("It also needed {share} overall.", share=_format_share(overall)))
     elif overall and rules.method.has_custom_options:
         sentences.append(format_winning_share(overall))
     elif overall:
         sentences.append(Text("It needed {share}.", share=_format_share(overall)))
-    if rules.stakeholder_threshold and rules.is_secret:  # Otherwise, readers would infer a small group's votes.
-        sentences.append(SMALL_GROUPS_ARE_POOLED)
+    if by_group and rules.is_secret and _may_have_small_group(result):
+        sentences.append(SMALL_GROUPS_ARE_POOLED)  # Otherwise, readers would infer that group's votes.
     return join_sentences(*sentences)
 
 
@@ -57,12 +54,24 @@ def format_winning_share(threshold: Threshold) -> LazyText:
     return Text("A winner needed {share}.", share=_format_share(threshold))
 
 
-def _find_overall_threshold(rules: PollRules, result: PollResult) -> Threshold | None:
+def _may_have_small_group(result: PollResult) -> bool:
+    return any(row.combined_names or 0 < row.voted_count < MIN_VOTES_FOR_ANONYMITY for row in result.stakeholder_rows)
+
+
+def _find_group_threshold(rules: PollRules, result: PollResult) -> Threshold | None:
+    """Return the threshold of each stakeholder group, unless it is a simple majority that they are known to have."""
+    if not any(any(row.stakeholder_names) for row in result.stakeholder_rows):
+        return None
+    if rules.stakeholder_threshold == MAJORITY and result.verdict.reason not in _GROUP_MAY_HAVE_FAILED:
+        return None
+    return rules.stakeholder_threshold
+
+
+def _find_overall_threshold(rules: PollRules, result: PollResult, by_group: Threshold | None) -> Threshold | None:
     """Return the overall threshold, unless it would be blamed wrongly or follows from that of each group."""
     reason = result.verdict.reason
     if rules.threshold is None or (reason in _TOO_LITTLE_SUPPORT and result.overall_row.meets_threshold):
         return None
-    by_group = rules.stakeholder_threshold
     have_groups_decided = reason in (*_ENOUGH_SUPPORT, ResultReason.GROUPS_AGAINST)
     if by_group and have_groups_decided and by_group.is_at_least_as_strict_as(rules.threshold):
         return None

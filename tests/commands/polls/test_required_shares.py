@@ -68,7 +68,12 @@ async def test_secret_ballot_does_not_show_which_share_it_missed(world: World, v
     for text in await hold_vote(world, "threshold:9/10 group_threshold:2/3 votes:secret", votes):
         assert "two thirds in each" in text
         assert "9/10" in text
-        assert "counted together" in text
+
+
+@pytest.mark.parametrize(("votes", "is_pooled"), [("yyyyy yyyyn", False), ("yyyyy nn", True)])
+async def test_pooling_is_mentioned_only_if_a_group_has_few_votes(world: World, votes: str, is_pooled: bool) -> None:
+    for text in await hold_vote(world, "group_threshold:2/3 votes:secret", votes):
+        assert ("counted together" in text) == is_pooled
 
 
 async def test_secret_ballot_does_not_show_which_share_it_met(world: World) -> None:
@@ -101,3 +106,10 @@ async def test_group_without_stakeholder_groups_hears_only_of_the_total(world: W
     await ana.send("/vote P-1 yes")
     await world.advance(days=8)
     assert "It needed two thirds." in (await ana.send("/poll show P-1")).text
+
+
+@pytest.mark.parametrize("visibility", ["", "votes:secret"])
+async def test_majority_in_each_group_is_named_only_if_it_may_have_failed(world: World, visibility: str) -> None:
+    for text in await hold_vote(world, f"threshold:2/3 {visibility}", "yyynn yyynn", charter="balanced"):
+        assert "two thirds" in text
+        assert ("a majority" in text) == bool(visibility)
