@@ -27,6 +27,8 @@ def format_required_shares(rules: PollRules, result: PollResult) -> LazyText | N
     Return None if simple majorities were enough, or if something else decided, such as a quorum or an objection.
     `result` is what the reader may see, so the sentences cannot reveal which share a secret ballot missed.
     """
+    if result.verdict.reason is ResultReason.TIE:
+        return _format_tied_share(rules.threshold, result)
     if result.verdict.reason not in (*_ENOUGH_SUPPORT, *_TOO_LITTLE_SUPPORT):
         return None
     by_group = _find_group_threshold(rules, result)
@@ -41,7 +43,7 @@ def format_required_shares(rules: PollRules, result: PollResult) -> LazyText | N
     if overall and (sentences or result.verdict.reason is ResultReason.NO_OPEN_OBJECTION):
         sentences.append(Text("It also needed {share} overall.", share=_format_share(overall)))
     elif overall and rules.method.has_custom_options:
-        sentences.append(format_winning_share(overall))
+        sentences.append(_format_winning_share(overall))
     elif overall:
         sentences.append(Text("It needed {share}.", share=_format_share(overall)))
     if by_group and rules.is_secret and _may_have_small_group(result):
@@ -49,8 +51,21 @@ def format_required_shares(rules: PollRules, result: PollResult) -> LazyText | N
     return join_sentences(*sentences)
 
 
-def format_winning_share(threshold: Threshold) -> LazyText:
-    """Say which share an option or a candidate needed."""
+def do_leaders_miss_threshold(threshold: Threshold, result: PollResult) -> bool:
+    """Return whether tied options have too few votes to win. It is false if their totals are withheld."""
+    _, votes = result.verdict.option_totals[0]
+    if votes is None:
+        return False
+    return votes < threshold.count_required_votes(result.overall_row.count_threshold_base(threshold.base))
+
+
+def _format_tied_share(threshold: Threshold | None, result: PollResult) -> LazyText | None:
+    if threshold and threshold != MAJORITY and do_leaders_miss_threshold(threshold, result):
+        return _format_winning_share(threshold)
+    return None
+
+
+def _format_winning_share(threshold: Threshold) -> LazyText:
     return Text("A winner needed {share}.", share=_format_share(threshold))
 
 

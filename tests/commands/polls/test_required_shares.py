@@ -113,3 +113,23 @@ async def test_majority_in_each_group_is_named_only_if_it_may_have_failed(world:
     for text in await hold_vote(world, f"threshold:2/3 {visibility}", "yyynn yyynn", charter="balanced"):
         assert "two thirds" in text
         assert ("a majority" in text) == bool(visibility)
+
+
+@pytest.mark.parametrize(
+    ("settings", "votes"),
+    [
+        ("threshold:2/3", "yy"),
+        ("group_threshold:2/3 votes:secret", "yyyyy nn"),
+        ('threshold:2/3 options:"Lima | Rome"', "LLLLL RRRRR"),
+    ],
+)
+async def test_minutes_state_a_share_once(world: World, settings: str, votes: str) -> None:
+    await hold_vote(world, settings, votes)
+    minutes = (await world.get_actor("ana").send("/poll show P-1 minutes")).text
+    assert minutes.count("2/3") + minutes.count("two thirds") == 1
+    assert minutes.count("counted together") <= 1
+
+
+async def test_details_say_once_that_totals_are_withheld(world: World) -> None:
+    _, _, details, _ = await hold_vote(world, "group_threshold:2/3 votes:secret", "yyyyy yyyyn")
+    assert details.count("withheld") == 1
