@@ -133,3 +133,19 @@ async def test_minutes_state_a_share_once(world: World, settings: str, votes: st
 async def test_details_say_once_that_totals_are_withheld(world: World) -> None:
     _, _, details, _ = await hold_vote(world, "group_threshold:2/3 votes:secret", "yyyyy yyyyn")
     assert details.count("withheld") == 1
+
+
+@pytest.mark.parametrize(
+    ("kind", "votes", "blamed"),
+    [
+        ("start-pdp", "ynnnn ynnnn", {GOVERNMENT, CIVIL}),
+        ("start-pdp", "yynnn ynnnn", {CIVIL}),
+        ("supermajority", "yyynn yyynn", {GOVERNMENT, CIVIL}),
+        ("supermajority", "yyyyy yynnn", {CIVIL}),
+    ],
+)
+async def test_houses_that_fell_short_alike_are_named_alike(
+    world: World, kind: str, votes: str, blamed: set[str]
+) -> None:
+    _, announcement, *_ = await hold_vote(world, f"kind:{kind}", votes, charter="gnso-council")
+    assert {name for name in (GOVERNMENT, CIVIL) if name.lower() in announcement.lower()} == blamed
