@@ -77,7 +77,9 @@ def _find_group_threshold(rules: PollRules, result: PollResult) -> Threshold | N
     """Return the threshold of each stakeholder group, unless it is a simple majority that they are known to have."""
     if not any(any(row.stakeholder_names) for row in result.stakeholder_rows):
         return None
-    if rules.stakeholder_threshold == MAJORITY and result.verdict.reason not in _GROUP_MAY_HAVE_FAILED:
+    # In an uncontested election, one candidate can win while a group rejects another.
+    may_have_failed = rules.is_uncontested_election or result.verdict.reason in _GROUP_MAY_HAVE_FAILED
+    if rules.stakeholder_threshold == MAJORITY and not may_have_failed:
         return None
     return rules.stakeholder_threshold
 
