@@ -20,6 +20,7 @@ from commands.optional.meetings.schemas import MeetingFilters, MeetingListItem
 from commands.optional.meetings.selectors import agenda, details, in_session
 from commands.optional.meetings.selectors.agenda import AgendaEntry
 from commands.optional.meetings.selectors.minutes import compile_visible_minutes, get_notes_caller_can_strike
+from commands.optional.meetings.selectors.write_up import is_written_up
 from commands.optional.meetings.views import cards, minutes_text
 from commands.optional.meetings.views.in_session import MAX_WAITING_SPEAKERS_NAMED_ON_CARD
 from storage.members.references import get_person_refs
@@ -161,11 +162,12 @@ def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
     view = compile_visible_minutes(ctx, meeting)
     _, *parts, last = view.list_sections()
     sections = [_make_section(ctx, part) for part in (*parts, *view.list_correction_sections())]
+    has_part_buttons = meeting.approved_at is None and is_written_up(ctx.tx, meeting)
     minutes = schemas.Minutes(
         status_label=ctx.localize(view.format_status()),
         times_label=ctx.localize(last) if parts else None,
         summary=ctx.localize(last if view.is_empty else view.format_summary()),
-        sections=sections if meeting.approved_at else _add_write_up_actions(ctx, meeting, sections),
+        sections=_add_part_actions(ctx, meeting, sections) if has_part_buttons else sections,
         text=ctx.localize(view.format_full_text()),
     )
     buttons = [*details.list_correction_buttons(ctx, view)]
@@ -180,13 +182,13 @@ def _describe_cancelled(ctx: Context, meeting: Meeting) -> dict[str, object]:
     return {"actions": list_allowed_actions(ctx, buttons)}
 
 
-def _add_write_up_actions(
+def _add_part_actions(
     ctx: Context, meeting: Meeting, sections: Sequence[schemas.MinutesSection]
 ) -> list[schemas.MinutesSection]:
     """Give each part of draft minutes its button. An empty part is added if the caller can fill it in."""
     written = {section.title: section for section in sections if section.is_part}
     parts = []
-    for heading, button in zip(minutes_text.PART_HEADINGS, minutes_text.make_write_up_buttons(meeting), strict=True):
+    for heading, button in zip(minutes_text.PART_HEADINGS, minutes_text.make_part_buttons(meeting), strict=True):
         part = written.get(ctx.localize(heading)) or _make_section(ctx, heading)
         action = next(iter(list_allowed_actions(ctx, [button])), None)
         if action or part.title in written:
@@ -306,6 +308,7 @@ RESOURCES = (
     Mutation("meetings/{meeting}/floor", commands.GiveFloor, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/order", commands.RaisePointOfOrder, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/speak", commands.RequestToSpeak, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/write-up", commands.WriteUpMeeting, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/approve", commands.ApproveMinutes, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/notes/remove", commands.StrikeMinuteNote, returns="meetings/{meeting}"),
 )

@@ -18,10 +18,9 @@ from commands.optional.meetings.selectors import agenda, in_session
 from commands.optional.meetings.selectors.minutes import (
     compile_visible_minutes,
     get_notes_caller_can_strike,
-    get_strike_entries_by_note_seq,
     has_proceedings,
-    list_meeting_notes,
 )
+from commands.optional.meetings.selectors.write_up import get_standing_notes, is_written_up
 from commands.optional.meetings.views import cards, minutes_text
 from commands.optional.meetings.views.minutes_text import MinutesView
 from storage.optional.meetings import agenda_items
@@ -96,6 +95,7 @@ def list_correction_buttons(ctx: Context, minutes: MinutesView) -> Sequence[Butt
     )
     corrections = minutes_text.make_correction_buttons(
         meeting,
+        is_written_up=is_written_up(ctx.tx, meeting),
         was_present=was_present,
         can_strike=bool(get_notes_caller_can_strike(ctx, meeting)),
         can_approve=not minutes.open_records,
@@ -109,8 +109,7 @@ def format_recent_notes(ctx: Context, meeting: Meeting) -> list[Text]:
     """Format the latest notes for members, so that these can be corrected while everyone is present."""
     if ctx.membership_or_none is None:
         return []
-    struck = get_strike_entries_by_note_seq(ctx.tx, meeting)
-    notes = [(n, note) for n, note in enumerate(list_meeting_notes(ctx.tx, meeting), 1) if note.seq not in struck]
+    notes = [*get_standing_notes(ctx.tx, meeting).items()]
     return [
         Text("{n}. {topic}", n=n, topic=note.text[:MAX_AGENDA_ITEM_LENGTH])
         for n, note in notes[-MAX_RECENT_NOTES_SHOWN:]
