@@ -22,6 +22,7 @@ from benchmarks import (
     slack,
     starting,
     week,
+    write_up,
     writer,
 )
 from benchmarks.errors import forbid_logged_errors
@@ -37,6 +38,7 @@ BENCHES = {
     "closing": closing.run_benchmark,
     "deadlines": deadlines.run_benchmark,
     "writer": writer.run_benchmark,
+    "write_up": write_up.run_benchmark,
     "growth": growth.run_benchmark,
     "search": search.run_benchmark,
     "outbox": outbox.run_benchmark,
