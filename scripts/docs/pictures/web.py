@@ -16,7 +16,9 @@ from scripts.docs.pictures import PICTURES_DIR
 from tests.support.docs.guide_tasks import open_overview_as_amina
 from tests.support.processes.program import get_free_port
 from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.scenarios.weekly_call import OVERVIEW_PATH, fill_write_up, hold_weekly_call
 from tests.support.web.browser import Browser, run_chromium
+from tests.support.web.journey import open_journey
 from tests.support.web.site import Site, get_email_link, open_site
 
 DECISION_PATH = f"{GROUP_PATH}/D-3"
@@ -49,6 +51,19 @@ async def _take_screenshots(chromium_url: str, folder: Path) -> None:
         async with open_site(f"sqlite:///{folder}/site.db") as site:
             link = get_email_link(await _send_poll_email(site))
             await take_screenshots(browser, "vote-by-mail", link, width=390, max_height=698)
+        await _picture_write_up(browser, folder)
+
+
+async def _picture_write_up(browser: Browser, folder: Path) -> None:
+    """Save screenshots of the filled form for a write-up. The demo has no meetings, so it needs its own group."""
+    async with (
+        open_site(f"sqlite:///{folder}/call.db") as site,
+        open_journey(browser, await hold_weekly_call(site), OVERVIEW_PATH) as journey,
+    ):
+        await journey.page.set_viewport_size({"width": 1200, "height": 980})
+        await journey.press("Write up")
+        await fill_write_up(journey)
+        await save_screenshots(journey.page, "write-up-form")
 
 
 async def _send_poll_email(site: Site) -> EmailMessage:
