@@ -30,6 +30,9 @@ non-voting member. Kaja has voted No by a link, and her receipt waits for the ma
 The group in `0.6.0/waiting` has made its first decision. Cleo has agreed to P-2, an open consensus poll. Five strangers
 have chosen Pizza in P-3, so Kim's choice of Salad awaits approval. Ben will miss the first four days of three monthly
 turns. Cleo has been asked to cover T-1 as chair, Dan has agreed to cover R-2, and the offer of R-3 has moved to Ana.
+
+In `0.6.1`, the call M-1 has just ended without minutes, and Cleo was its note-taker. `sent.json` has the buttons of its
+card and of its minutes. Everybody has been reminded of tomorrow's M-2, which has a chair and an agenda.
 """
 
 from __future__ import annotations
@@ -37,6 +40,7 @@ from __future__ import annotations
 import json
 import lzma
 from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import sha256
@@ -46,7 +50,7 @@ from typing import Any
 import pytest
 
 from bot.app.restore import restore_backup, stage_backup
-from bot.contracts.interactions import RequestSource
+from bot.contracts.interactions import Form, Request, RequestSource
 from bot.framework.payloads import decode_payload
 from bot.system import VirtualClock
 from storage.db.database import MIGRATIONS_DIR, Database
@@ -307,17 +311,22 @@ async def test_receipt_chair_and_listed_order_of_0_6_0_are_kept(empty_database_u
         assert await list_turn_holders(site.world) == [*sent["facilitators"], "ben", "cleo"]
 
 
-@pytest.fixture
-async def waiting_group(empty_database_url: str) -> AsyncIterator[World]:
-    """Upgrade the group in `0.6.0/waiting`, and run it from the moment at which it was saved."""
-    folder = DATA_DIR / "0.6.0/waiting"
+@asynccontextmanager
+async def open_upgraded_group(folder: Path, url: str) -> AsyncIterator[World]:
+    """Upgrade a saved group, and run it from the moment at which it was saved."""
     sent = json.loads((folder / "sent.json").read_bytes())
     now = datetime.fromisoformat(sent["saved_at"])
-    database = Database(empty_database_url)
+    database = Database(url)
     load_saved_database(database, folder)
     migrate_database(database, now)
-    async with open_site(empty_database_url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
+    async with open_site(url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
         yield site.world
+
+
+@pytest.fixture
+async def waiting_group(empty_database_url: str) -> AsyncIterator[World]:
+    async with open_upgraded_group(DATA_DIR / "0.6.0/waiting", empty_database_url) as world:
+        yield world
 
 
 @pytest.mark.ci
@@ -376,6 +385,54 @@ async def test_backup_who_accepts_a_cover_request_of_0_6_0_keeps_the_turn(waitin
     await assert_verified(waiting_group)
 
 
+@pytest.fixture
+async def group_after_call(empty_database_url: str) -> AsyncIterator[World]:
+    async with open_upgraded_group(DATA_DIR / "0.6.1", empty_database_url) as world:
+        yield world
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_call_that_ended_in_0_6_1_is_written_up(group_after_call: World) -> None:
+    ana, cleo = group_after_call.get_actors("ana", "cleo")
+    assert "Write up" in (await cleo.send("/inbox")).text
+
+    await ana.send('/minutes write M-1 who:@ana,@ben decisions:"Rent the hall" actions:"Ben to pay" notes:"Short."')
+    await ana.click("Save")
+
+    minutes = (await cleo.send("/minutes M-1")).text
+    for part in ("ana and ben", "Rent the hall", "Pay", "Short."):
+        assert part in minutes
+    assert "Write up" not in (await cleo.send("/inbox")).text
+    await assert_verified(group_after_call)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_buttons_of_a_call_that_ended_in_0_6_1_work(group_after_call: World) -> None:
+    sent = json.loads((DATA_DIR / "0.6.1/sent.json").read_bytes())
+    ana, ben = group_after_call.get_actors("ana", "ben")
+
+    for label in ("Edit attendance", "Record decision", "Add action items", "Add notes"):
+        response = await group_after_call.dispatch(make_click(ana, sent["minutes_buttons"][label]))
+        assert isinstance(response, Form), label
+    await click_button(ben, sent["card_buttons"]["I attended"])
+
+    assert "ben" in (await ana.submit_request(make_click(ana, sent["card_buttons"]["View minutes"]))).text
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_reminder_of_0_6_1_is_not_repeated_with_its_agenda(group_after_call: World) -> None:
+    opened = await group_after_call.get_actor("ana").send('/poll "Lunch?"')  # This wakes the planner.
+
+    later = await group_after_call.advance(hours=19)
+
+    messages = "\n".join([*opened.list_dms("ben"), *later.list_dms("ben")])
+    assert "Lunch?" in messages
+    assert "Board" not in messages
+
+
 async def assert_monsoon_continues(world: World, sent: dict[str, Any]) -> None:
     """Click the saved buttons, and check the turns, the meetings and P-1 a week later."""
     ben, next_scribe = world.get_actors("ben", sent["scribes"][1])
@@ -398,10 +455,13 @@ async def assert_monsoon_continues(world: World, sent: dict[str, Any]) -> None:
     await assert_verified(world)
 
 
-async def click_button(actor: Actor, payload: str) -> None:
+def make_click(actor: Actor, payload: str) -> Request:
     path, arguments = decode_payload(payload)
-    click = replace(actor.make_request(""), source=RequestSource.CLICK, path=path, arguments=arguments)
-    await actor.submit_request(click)
+    return replace(actor.make_request(""), source=RequestSource.CLICK, path=path, arguments=arguments)
+
+
+async def click_button(actor: Actor, payload: str) -> None:
+    await actor.submit_request(make_click(actor, payload))
 
 
 async def restore_saved_backup(folder: Path, url: str, now: datetime, tmp_path: Path) -> None:
