@@ -164,3 +164,16 @@ async def test_applicant_is_promised_no_objection_to_a_counted_vote(world: World
     refusal = await fay.send(OBJECTION, expect="refusal")
     assert "will be posted" not in refusal.text
     assert "] Join" not in refusal.text
+
+
+async def test_waiting_objection_that_names_its_wording_outlives_an_edit(world: World) -> None:
+    ana, fay = await start(world, arrival=ARRIVALS["stranger"])
+    await ana.send("/group settings joining:approved")
+    await fay.send("/join government")
+    shown = (await read_proposal(world)).current_text_digest  # A ballot sends this with the vote.
+    await fay.send(f'/vote P-2 object "We need it" hash:{shown}', expect="refusal")
+
+    await ana.send('/poll edit P-2 question:"Drop the charter in March?" confirmed:yes')
+    await ana.send("/member approve @fay")
+
+    assert "We need it" in (await ana.send("/poll P-2")).text
