@@ -11,12 +11,13 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.addresses import AccountRef, ChannelRef
+from bot.domain.members import GroupStatus
 from bot.ids import PersonId
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 from storage.engine import vault
 from storage.engine.vault import VaultEntry
-from storage.groups.tables import IS_COORDINATOR_CONDITION, Account, GroupChannel, Membership
+from storage.groups.tables import IS_COORDINATOR_CONDITION, Account, Group, GroupChannel, Membership
 
 _NAMESPACE_PREFIX: Final = f"{vault.UNENCRYPTED_NAMESPACE_PREFIX}lockdown "
 _NAMESPACE: Final = _NAMESPACE_PREFIX + sa.type_coerce(col(GroupChannel.address), sa.String)
@@ -24,11 +25,12 @@ _NAMESPACE: Final = _NAMESPACE_PREFIX + sa.type_coerce(col(GroupChannel.address)
 LOCKDOWN_INBOX_QUERY = (
     select(GroupChannel.group_id, col(GroupChannel.address), GroupChannel.name, VaultEntry.value)
     .join_from(Membership, GroupChannel, col(GroupChannel.group_id) == Membership.group_id)
+    .join(Group, (col(Group.id) == Membership.group_id) & (col(Group.status) != GroupStatus.CLOSED))
     .join(Account, col(Account.person_id) == Membership.person_id)
     .join(VaultEntry, (col(VaultEntry.namespace) == _NAMESPACE) & (col(VaultEntry.key) == col(Account.ref)))
     .where(Membership.person_id == sa.bindparam("person", type_=sa.Integer), IS_COORDINATOR_CONDITION)
 )
-"""The inbox query for the person's notices in the groups that they coordinate."""
+"""The inbox query for the person's notices in the groups that they coordinate, unless those are closed."""
 
 
 class LockdownNotice(NamedTuple):
@@ -57,6 +59,6 @@ def delete_channel_notices(session: Session, channel: ChannelRef) -> None:
 
 
 def list_notices(session: Session, person_id: PersonId) -> list[LockdownNotice]:
-    """List a person's notices in the groups that they coordinate, by channel."""
+    """List a person's notices in the groups that they coordinate, unless those are closed, by channel."""
     rows = session.exec(LOCKDOWN_INBOX_QUERY.order_by(col(GroupChannel.address)), params={"person": person_id})
     return [LockdownNotice(group_id, channel, name, datetime.fromisoformat(at)) for group_id, channel, name, at in rows]
