@@ -217,6 +217,28 @@ async def test_distant_turn_can_be_swapped(world: World) -> None:
     assert f"{third.name} would like to swap" in await read_inbox_text(fourth)
 
 
+@pytest.mark.parametrize("mover", [2, 3], ids=["requester", "partner"])
+async def test_swap_request_outlives_a_change_of_region(world: World, mover: int) -> None:
+    _, holders = await start_rotation(world)
+    third, fourth = holders[2:]
+    await third.send(f"/rotation swap T-3 @{fourth.name}")
+
+    await holders[mover].send(f'/member join "{ROTATION_MEMBERS[holders[mover].name]}" region:Europe')
+    await fourth.send("/rotation accept T-3")
+
+    assert (await list_turn_holders(world))[2:4] == [fourth.name, third.name]
+
+
+async def test_swap_request_ends_when_its_planned_turn_goes_to_somebody_else(world: World) -> None:
+    _, (_, _, third, fourth) = await start_rotation(world)
+    await third.send(f"/rotation swap T-3 @{fourth.name}")
+
+    await third.send("/rotation optout")
+
+    assert third.name not in await list_turn_holders(world)
+    assert await world.read_db(lambda tx: {turn.swap_partner_number for turn in turns.list_unfinished(tx, 1)}) == {None}
+
+
 async def test_turns_cannot_be_swapped_across_rotations(world: World) -> None:
     people, (first, *_) = await start_rotation(world)
     await people["zed"].send('/rotation create "scribe" every:monday')
