@@ -572,7 +572,9 @@ async def run_recall(history: AttackHistory) -> None:
         holder = history.state.find_member(HOLDER)
     if holder is None or holder.role is not history.office:
         return
-    if holder.role is not Role.COORDINATOR and holder.mandate_poll_id is None:
+    resignations = (f"{HOLDER}: /member resign", f"{HOLDER}: /member leave")
+    has_resigned = any(line.startswith(resignations) for line in history.log)
+    if has_resigned and holder.role is not Role.COORDINATOR and holder.mandate_poll_id is None:
         return  # He has resigned and been appointed again, so a coordinator dismisses him instead of a vote.
     # The insiders may have asked the same question first, and the members answered no.
     for successor in MEMBERS:
