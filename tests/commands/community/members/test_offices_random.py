@@ -200,6 +200,8 @@ class AttackHistory:
     """The holder's person id once the members have voted them out, and otherwise 0."""
     disqualified_until: datetime = field(init=False, repr=False)
     """When the holder may be appointed again. Trying every command can take that long."""
+    has_resigned: bool = False
+    """Whether the holder has given up the office, or left the group."""
     is_disputed: bool = False
     """Whether the members' challenge of D-1 is pending."""
 
@@ -448,6 +450,8 @@ class AttackHistory:
             self.log.append(f"{name}: {line}")
         assert result.error_code is not ErrorCode.INTERNAL_ERROR, self.explain("The bot failed.")
         entries = await self.world.read_db(lambda tx: list(audit.iter_entries(tx, 1, before.last_entry)))
+        if name == HOLDER and any(entry.kind in ("office.resigned", "member.left") for entry in entries):
+            self.has_resigned = True
         by_vote = any(entry.kind in ("office.changed_by_vote", "election.seat_assigned") for entry in entries)
         if not by_vote:
             self._check_mandates(before, name)
@@ -572,9 +576,7 @@ async def run_recall(history: AttackHistory) -> None:
         holder = history.state.find_member(HOLDER)
     if holder is None or holder.role is not history.office:
         return
-    resignations = (f"{HOLDER}: /member resign", f"{HOLDER}: /member leave")
-    has_resigned = any(line.startswith(resignations) for line in history.log)
-    if has_resigned and holder.role is not Role.COORDINATOR and holder.mandate_poll_id is None:
+    if history.has_resigned and holder.role is not Role.COORDINATOR and holder.mandate_poll_id is None:
         return  # He has resigned and been appointed again, so a coordinator dismisses him instead of a vote.
     # The insiders may have asked the same question first, and the members answered no.
     for successor in MEMBERS:
