@@ -43,6 +43,11 @@ def _has_action_items(tx: UnitOfWork, meeting: Meeting) -> bool:
 
 
 def _has_roll_call(tx: UnitOfWork, meeting: Meeting) -> bool:
-    """Return whether somebody has listed another member as present."""
-    rows = (row for row in meetings.list_attendance(tx, meeting.id) if row.arrived_at and not row.participant.is_guest)
-    return any(row.marked_by_number != row.participant_number for row in rows)
+    """Return whether somebody has entered other members' attendance, other than by giving them the floor."""
+    members = (row for row in meetings.list_attendance(tx, meeting.id) if not row.participant.is_guest)
+    rows = [row for row in members if row.marked_by_number not in (None, row.participant_number)]
+    if not any(row.arrived_at for row in rows):
+        return False
+    calls = agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, MeetingAudit.SPEAKER_CALLED)
+    called_at = {call.created_at for call in calls}
+    return any(row.arrived_at not in called_at for row in rows)  # Taking somebody off the list counts too.

@@ -34,12 +34,13 @@ async def list_asked_names(world: World) -> list[str]:
     ("before", "after", "names"),
     [
         pytest.param([], [], ["ana"], id="organiser"),
-        pytest.param([OFFICERS], [], ["ben", "cleo"], id="officers", marks=pytest.mark.postgres),
+        pytest.param([OFFICERS], [], ["ben", "cleo"], id="officers"),
         pytest.param([ROTATION, "dan: /rotation accept T-1"], [], ["dan"], id="chair by rotation"),
         pytest.param([OFFICERS, "ben: /meeting rsvp M-1 apologies"], [], ["cleo"], id="one officer absent"),
         pytest.param([CHAIR, "ben: /meeting rsvp M-1 apologies"], [], ["ana"], id="only officer absent"),
         pytest.param([CHAIR], ["ben: /member leave confirmed:yes"], ["ana"], id="only officer has left"),
         pytest.param([], ["dan: /meeting rsvp M-1 present"], ["ana"], id="own attendance is no write-up"),
+        pytest.param([], ["ana: /meeting rsvp M-1 present who:@dan"], [], id="attendance is entered"),
         pytest.param([OFFICERS], ['dan: /minutes add M-1 "Short call."'], [], id="anybody writes"),
         pytest.param([], ["ana: /meeting cancel M-1 confirmed:yes"], [], id="not held"),
         pytest.param([], ["ana: /group modules off:meetings"], [], id="module switched off"),
@@ -52,6 +53,24 @@ async def test_who_is_asked(world: World, ana: Actor, before: list[str], after: 
     assert await list_asked_names(world) == names
 
 
+@pytest.mark.parametrize(
+    ("first", "names"),
+    [
+        pytest.param("/meeting floor who:@dan", ["ana"], id="only speakers"),
+        pytest.param("/meeting rsvp M-1 present who:@ben", [], id="roll call of those who speak later"),
+    ],
+)
+@pytest.mark.postgres
+async def test_giving_the_floor_is_no_write_up(world: World, ana: Actor, first: str, names: list[str]) -> None:
+    await world.advance(days=2, hours=5, minutes=10)
+    await ana.send(first)
+    await world.advance(minutes=5)
+    await ana.send("/meeting floor who:@ben")
+    await world.advance(hours=2)
+    assert await list_asked_names(world) == names
+
+
+@pytest.mark.postgres
 async def test_offer_lasts_from_the_end_for_four_days(world: World, ana: Actor) -> None:
     await world.advance(days=2, hours=5, minutes=59)
     assert not await list_asked_names(world)
@@ -74,3 +93,12 @@ async def test_offer_alone_causes_no_digest(world: World, ana: Actor) -> None:
     assert "digest" in "".join((await world.advance(days=2, hours=5)).list_dms("ana")).lower()
     assert not (await world.advance(days=4)).list_dms("ana")
     assert "Write up" in (await ana.send("/digest")).text
+
+
+async def test_taking_a_speaker_off_the_list_is_a_write_up(world: World, ana: Actor) -> None:
+    await world.advance(days=2, hours=5, minutes=10)
+    await send_lines(world, ["ana: /meeting floor who:@dan", "ana: /meeting floor who:@ben"])
+    await world.advance(hours=2)
+    await ana.send('/minutes write M-1 who:"@ana, @ben"')
+    await ana.click("Save")
+    assert not await list_asked_names(world)
