@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 from sqlmodel import select
 
@@ -177,3 +179,55 @@ async def test_waiting_objection_that_names_its_wording_outlives_an_edit(world: 
     await ana.send("/member approve @fay")
 
     assert "We need it" in (await ana.send("/poll P-2")).text
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("line", [OBJECTION, '/vote P-2 object "We need it"'])
+@pytest.mark.parametrize(
+    "change",
+    ['/poll edit P-2 question:"Drop it in March?" confirmed:yes', '/poll extend P-2 "in 5 days" reason:Holidays'],
+)
+async def test_waiting_objection_follows_a_later_deadline(world: World, line: str, change: str) -> None:
+    ana, fay = await start(world, f'{PROPOSAL} "in 7 days"', ARRIVALS["stranger"])
+    await ana.send("/group settings joining:approved")
+    await fay.send("/join government")
+    await fay.send(line, expect="refusal")
+    await world.advance(days=6, hours=22)
+
+    await ana.send(change)
+    await world.advance(days=2)
+    await ana.send("/member approve @fay")
+
+    assert "We need it" in (await ana.send("/poll P-2")).text
+
+
+async def test_another_polls_deadline_keeps_no_waiting_objection(world: World) -> None:
+    ana, fay = await start(world, f'{PROPOSAL} "in 7 days"', ARRIVALS["stranger"])
+    await ana.send("/group settings joining:approved")
+    await ana.send('/consensus "Meet weekly?" "in 7 days"')
+    await fay.send("/join government")
+    await fay.send(OBJECTION, expect="refusal")
+
+    await ana.send('/poll extend P-3 "in 60 days" reason:Holidays')
+    now = (await read_proposal(world)).closes_at + timedelta(days=2)
+
+    assert not await world.read_db(lambda tx: tx.list_drafts("join %", now))
+
+
+@pytest.mark.parametrize(
+    ("name", "line", "is_kept"), [("ana", "/member approve @fay decline:yes", False), ("fay", "/member leave", True)]
+)
+async def test_new_application_keeps_an_objection_unless_the_last_was_declined(
+    world: World, name: str, line: str, *, is_kept: bool
+) -> None:
+    ana, fay = await start(world, f'{PROPOSAL} "in 20 days"', ARRIVALS["stranger"])
+    await ana.send("/group settings joining:approved")
+    await fay.send("/join government")
+    await fay.send(OBJECTION, expect="refusal")
+    await world.get_actor(name).send(line)
+    await world.advance(days=8)
+
+    await fay.send("/join government")
+    await ana.send("/member approve @fay")
+
+    assert ("We need it" in (await ana.send("/poll P-2")).text) is is_kept
