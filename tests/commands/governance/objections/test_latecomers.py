@@ -231,3 +231,20 @@ async def test_new_application_keeps_an_objection_unless_the_last_was_declined(
     await ana.send("/member approve @fay")
 
     assert ("We need it" in (await ana.send("/poll P-2")).text) is is_kept
+
+
+async def test_waiting_vote_follows_only_its_own_groups_deadline(world: World) -> None:
+    ana, fay = world.get_actor("ana"), world.get_actor("fay")
+    for channel in ("#main", "#other"):
+        await ana.send(f'/group create "{channel[1:]}"', channel)
+        await ana.send("/group settings joining:approved confirmed:yes", channel)
+        await ana.send('/poll "Adopt the plan?" "in 7 days"', channel)
+        await fay.send("/join government", channel)
+        await fay.send("/vote P-1 yes", channel, expect="refusal")
+
+    await ana.send('/poll extend P-1 "in 20 days" reason:Holidays')
+    await world.advance(days=12)
+    await ana.send("/member approve @fay")
+
+    assert "You voted Yes" in (await fay.send("/poll P-1")).text
+    assert not await world.read_db(lambda tx: tx.list_drafts("join %", world.now))
