@@ -49,8 +49,13 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     )
 
 
+def _is_nominating_other(ctx: Context, command: NominateCandidate) -> bool:
+    return command.who is not None and command.who.membership_id != ctx.membership.id
+
+
 @router.command(
     guards={"poll": permissions.require_nominations_open},
+    is_caller_anonymous=_is_nominating_other,
     is_implied_target=partial(passes_guard, permissions.require_nominations_open),
     customize_form=forms.customize_candidacy_form,
 )
@@ -63,7 +68,7 @@ def nominate_candidate(ctx: Context, command: NominateCandidate) -> Reply:
     poll = command.poll
     if command.other and command.who is None:
         raise FormRequired(NominateCandidate.path)
-    if command.who is not None and command.who.membership_id != ctx.membership.id:
+    if command.who is not None and _is_nominating_other(ctx, command):
         member = candidacy.nominate_member(ctx, poll, command.who, get_edited_value(command.statement, None) or "")
         confirmation = Text("{name} has been nominated, and must accept.", name=member.name)
         notified = estimates.estimate_delivery_to_participants(
@@ -80,8 +85,13 @@ def undo_withdrawal(ctx: Context, saved: Withdrawal) -> Reply:
     return Reply.from_text(Text("Your candidacy has been reinstated."))
 
 
+def _is_declining(ctx: Context, command: WithdrawCandidacy) -> bool:
+    return permissions.get_withdrawable_candidate(ctx, command.poll).has_unanswered_nomination
+
+
 @router.command(
     guards={"poll": permissions.get_withdrawable_candidate},
+    is_caller_anonymous=_is_declining,
     undo=undo_withdrawal,
 )
 def withdraw_candidacy(ctx: Context, command: WithdrawCandidacy) -> Reply:
