@@ -33,6 +33,10 @@ turns. Cleo has been asked to cover T-1 as chair, Dan has agreed to cover R-2, a
 
 In `0.6.1`, the call M-1 has just ended without minutes, and Cleo was its note-taker. `sent.json` has the buttons of its
 card and of its minutes. Everybody has been reminded of tomorrow's M-2, which has a chair and an agenda.
+
+In `0.7.0`, Amina takes part by email, and has voted from a Spanish browser in Bogota. Monday's M-1 was adjourned with
+nothing written, and its minutes were emailed. Cleo has previewed a write-up of Tuesday's M-2, and Ana has just saved
+one of Wednesday's M-3. `sent.json` has their **Save** and **Undo**. Everybody has been told of tomorrow's M-4.
 """
 
 from __future__ import annotations
@@ -63,7 +67,7 @@ from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World
 from tests.support.scenarios.rotations import list_turn_holders
 from tests.support.scenarios.web_sessions import NEEDS_SESSION, sign_in
-from tests.support.web.site import WebPage, open_site
+from tests.support.web.site import Site, WebPage, get_email_text, open_site, parse_email_html
 
 FIRST_RELEASE = DATA_DIR / "0.4.0"
 MONSOON_VERSIONS = ("0.5.0", "0.6.0")
@@ -312,7 +316,7 @@ async def test_receipt_chair_and_listed_order_of_0_6_0_are_kept(empty_database_u
 
 
 @asynccontextmanager
-async def open_upgraded_group(folder: Path, url: str) -> AsyncIterator[World]:
+async def open_upgraded_site(folder: Path, url: str) -> AsyncIterator[Site]:
     """Upgrade a saved group, and run it from the moment at which it was saved."""
     sent = json.loads((folder / "sent.json").read_bytes())
     now = datetime.fromisoformat(sent["saved_at"])
@@ -320,13 +324,13 @@ async def open_upgraded_group(folder: Path, url: str) -> AsyncIterator[World]:
     load_saved_database(database, folder)
     migrate_database(database, now)
     async with open_site(url, start=now, CONVENOR_SECRET_KEY=sent["secret_key"]) as site:
-        yield site.world
+        yield site
 
 
 @pytest.fixture
 async def waiting_group(empty_database_url: str) -> AsyncIterator[World]:
-    async with open_upgraded_group(DATA_DIR / "0.6.0/waiting", empty_database_url) as world:
-        yield world
+    async with open_upgraded_site(DATA_DIR / "0.6.0/waiting", empty_database_url) as site:
+        yield site.world
 
 
 @pytest.mark.ci
@@ -387,8 +391,8 @@ async def test_backup_who_accepts_a_cover_request_of_0_6_0_keeps_the_turn(waitin
 
 @pytest.fixture
 async def group_after_call(empty_database_url: str) -> AsyncIterator[World]:
-    async with open_upgraded_group(DATA_DIR / "0.6.1", empty_database_url) as world:
-        yield world
+    async with open_upgraded_site(DATA_DIR / "0.6.1", empty_database_url) as site:
+        yield site.world
 
 
 @pytest.mark.ci
@@ -431,6 +435,63 @@ async def test_reminder_of_0_6_1_is_not_repeated_with_its_agenda(group_after_cal
     messages = "\n".join([*opened.list_dms("ben"), *later.list_dms("ben")])
     assert "Lunch?" in messages
     assert "Board" not in messages
+
+
+@pytest.fixture
+async def site_after_three_calls(empty_database_url: str) -> AsyncIterator[Site]:
+    async with open_upgraded_site(DATA_DIR / "0.7.0", empty_database_url) as site:
+        yield site
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_write_up_that_was_previewed_in_0_7_0_is_saved(site_after_three_calls: Site) -> None:
+    sent = json.loads((DATA_DIR / "0.7.0/sent.json").read_bytes())
+    world = site_after_three_calls.world
+    cleo = world.get_actor("cleo")
+
+    await click_button(cleo, sent["save_button"])
+
+    minutes = (await cleo.send("/minutes M-2")).text
+    for part in ("Mary Oduya (Reef)", "Rent the hall", "Pay", "It was cold."):
+        assert part in minutes
+    await assert_verified(world)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_write_up_that_was_saved_in_0_7_0_is_undone(site_after_three_calls: Site) -> None:
+    sent = json.loads((DATA_DIR / "0.7.0/sent.json").read_bytes())
+    world = site_after_three_calls.world
+    ana = world.get_actor("ana")
+    parts = ("Print a leaflet", "Draft it", "Short.")
+    before = (await ana.send("/minutes M-3")).text
+
+    await click_button(ana, sent["undo_button"])
+
+    after = (await ana.send("/minutes M-3")).text
+    assert [(part in before, part in after) for part in parts] == [(True, False)] * 3
+    await assert_verified(world)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_upgrade_from_0_7_0_repeats_nothing_and_keeps_hour_and_language(site_after_three_calls: Site) -> None:
+    site = site_after_three_calls
+    ana = site.world.get_actor("ana")
+    await ana.send('/minutes add M-1 "It rained."')
+    opened = await ana.send('/poll "Lunch?"')  # This wakes the planner.
+
+    later = await site.world.advance(hours=22)
+
+    poll, daily = site.mail_server.take_emails()
+    assert (daily["Date"], parse_email_html(daily)["lang"]) == ("Thu, 10 Dec 2026 09:00:00 +0000", "en")
+    emails = get_email_text(poll) + get_email_text(daily)
+    assert "Minutes: Outreach" in emails
+    assert "Minutes: Plenary" not in emails
+    for messages in (emails, "\n".join([*opened.list_dms("ben"), *later.list_dms("ben")])):
+        assert "Lunch?" in messages
+        assert "Board" not in messages
 
 
 async def assert_monsoon_continues(world: World, sent: dict[str, Any]) -> None:
