@@ -162,6 +162,17 @@ def is_time_only(phrase: str) -> bool:
     return True
 
 
+def depends_on_timezone(phrase: str, now: datetime) -> bool:
+    """Return whether a date is read on its writer's clock: "friday", but not "in 2 hours" or "9:00 Bogota"."""
+    try:
+        west, east = (parse_datetime(phrase, now=now, timezone=zone).instant for zone in ("UTC", "Asia/Kathmandu"))
+    except AmbiguousDateError:
+        return True
+    except DateParseError:
+        return False
+    return west != east
+
+
 def is_unambiguous_date(phrase: str) -> bool:
     """Return whether a whole phrase is a date with exactly one meaning."""
     try:
