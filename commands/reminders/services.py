@@ -6,6 +6,8 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
 
+from bot.dates import DayBoundary
+from bot.dates.parser import parse_datetime
 from bot.dates.predicates import is_time_only
 from bot.dates.series import find_break
 from bot.dates.timezones import get_timezone
@@ -15,7 +17,7 @@ from bot.framework.params import CLEARED
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Code, Text
-from bot.parse.schedule import complete_reschedule_phrase, parse_schedule
+from bot.parse.schedule import ParsedSchedule, complete_reschedule_phrase, parse_schedule
 from bot.parse.series import change_time_of_day, edit_series, get_next_occurrence, make_series
 from bot.parse.values import ArgumentConversionError
 from bot.rendering.reply_json import serialize_text
@@ -66,8 +68,7 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
     if command.repeat is not Repeat.NEVER:
         if schedule.series is not None:
             raise invalid_argument_error("repeat", Text("Two schedules were given. Remove one of them."))
-        first = schedule.due_at.astimezone(get_timezone(timezone))
-        schedule = parse_schedule(ctx, f"{command.repeat} at {first:%H:%M} starting {first:%Y-%m-%d}", timezone)
+        schedule = parse_schedule(ctx, _format_repetition(ctx, schedule, command.repeat, timezone), timezone)
     reminder = Reminder(
         key=ctx.generate_key(),
         group_id=ctx.group.id,
@@ -95,6 +96,17 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
     elif reminder.is_for_group:
         log_group_reminder(ctx, ReminderAudit.ADDED, reminder)
     return reminder
+
+
+def _format_repetition(ctx: Context, once: ParsedSchedule, repeat: Repeat, timezone: str) -> str:
+    """Spell out a series that begins at a single time. If that names a city, its days and its clock apply."""
+    locale = ctx.locale
+    used = parse_datetime(
+        once.text, now=ctx.now, timezone=locale.timezone, language=locale.language, boundary=DayBoundary.START
+    ).timezone
+    named = used if used != locale.timezone and "/" in used else ""  # A picker's time comes in UTC.
+    first = once.due_at.astimezone(get_timezone(named or timezone))
+    return f"{repeat} at {first:%H:%M} {named} starting {first:%Y-%m-%d}"
 
 
 def schedule_reminder(ctx: Context, reminder: Reminder) -> None:
