@@ -178,7 +178,7 @@ def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
 
 
 def _describe_cancelled(ctx: Context, meeting: Meeting) -> dict[str, object]:
-    buttons = [cards.make_schedule_again_button(meeting)] if permissions.can_manage_meeting(ctx, meeting) else []
+    buttons = [cards.make_schedule_again_link(meeting)] if permissions.can_manage_meeting(ctx, meeting) else []
     return {"actions": list_allowed_actions(ctx, buttons)}
 
 

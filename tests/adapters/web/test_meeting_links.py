@@ -1,0 +1,33 @@
+"""A meeting's title and link may be too long for a button's payload. Pages prefill them all the same."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.web.site import Site, WebClient
+
+LINKS = [
+    pytest.param("https://example.org/j/81234567890?pwd=Abc123&from=calendar", id="usual"),
+    pytest.param(f"https://example.org/{'a' * 250}", id="long"),
+]
+
+
+@pytest.mark.parametrize("title", ["Call", "Ежемесячное заседание"], ids=["short title", "long title"])
+@pytest.mark.parametrize("link", LINKS)
+async def test_cancelled_call_can_be_scheduled_again(site: Site, chair: WebClient, title: str, link: str) -> None:
+    ana = site.world.get_actor("ana")
+    await ana.send(f'/meet "{title}" "17 dec 14:00" link:"{link}"')
+    assert "Schedule again" in (await ana.send("/meeting cancel M-1 confirmed:yes")).text
+    assert "Schedule again" in (await ana.send("/meeting show M-1")).text
+    form = await chair.click("Schedule again", await chair.get("/harmattan/M-1"))
+    assert {title, link} <= {field.value for field in form.dom.select("input")}
+
+
+@pytest.mark.parametrize("link", LINKS)
+async def test_chosen_day_can_be_given_an_hour(site: Site, chair: WebClient, link: str) -> None:
+    ana = site.world.get_actor("ana")
+    await ana.send(f'/meet "Workshop" "17 dec, 18 dec" link:"{link}"')
+    await ana.send("/vote P-1 1")
+    assert any("Schedule meeting" in post for post in (await ana.send("/poll choose P-1 1")).posts)
+    form = await chair.click("Schedule this time", await chair.get("/harmattan/P-1"))
+    assert {"Workshop", link} <= {field.value for field in form.dom.select("input")}
