@@ -84,7 +84,7 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         visibility=AuditVisibility.PUBLIC,
     ),
     PollAudit.RESULT_WITHDRAWN: OrdinaryAct(Text("Closed poll reopened"), visibility=AuditVisibility.PUBLIC),
-    PollAudit.TIME_CHANGED: OrdinaryAct(Text("Chosen time changed"), visibility=AuditVisibility.PUBLIC),
+    PollAudit.TIME_CHANGED: OrdinaryAct(Text("Time chosen"), visibility=AuditVisibility.PUBLIC),
     PollAudit.TIME_WITHDRAWN: OrdinaryAct(
         Text("Chosen time withdrawn, and poll reopened"), visibility=AuditVisibility.PUBLIC
     ),
