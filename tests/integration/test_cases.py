@@ -37,6 +37,7 @@ ON_POSTGRES = (
     "name", [pytest.param(name, marks=[pytest.mark.postgres] if name in ON_POSTGRES else []) for name in CASES]
 )
 async def test_case_matches_its_annotations(world: World, name: str) -> None:
+    assert re.search(r"^# (ok|refused|want|not)\b", CASES[name], re.MULTILINE), "the case checks nothing"
     is_successful = True
     output = ""
     for number, text in enumerate(CASES[name].splitlines(), 1):

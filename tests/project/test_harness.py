@@ -52,5 +52,6 @@ def test_raw_response_is_never_discarded_unchecked() -> None:
 
 
 def test_every_snapshot_file_is_beside_its_test() -> None:
-    snapshots = Path(__file__).parents[1].rglob("*.ambr")
+    snapshots = list(Path(__file__).parents[1].rglob("*.ambr"))
+    assert snapshots
     assert [path for path in snapshots if not (path.parents[1] / f"{path.stem}.py").exists()] == []

@@ -60,6 +60,7 @@ class SourceFile:
 
 @cache
 def list_sources() -> tuple[SourceFile, ...]:
+    assert all((ROOT / top).is_dir() for top in PRODUCT_PACKAGES)
     paths = [path for top in PRODUCT_PACKAGES for path in sorted((ROOT / top).rglob("*.py"))]
     return tuple(SourceFile(str(path.relative_to(ROOT)), path.read_text("utf-8")) for path in paths)
 

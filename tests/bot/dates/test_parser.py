@@ -445,6 +445,7 @@ def test_free_text_only_accepts_certain_dates(text: str) -> None:
 def test_corpus_meets_accuracy_target_without_wrong_results(table: Path) -> None:
     """Run `python -m scripts.score_dates FILE` to list the failures."""
     counts, failures = score_corpus(read_corpus(table))
+    assert counts
     assert not any(count["wrong"] for count in counts.values()), "\n".join(failures)
     for language, count in counts.items():
         if " " not in language:  # Skip the totals by kind, such as "en date".

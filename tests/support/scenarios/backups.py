@@ -27,7 +27,7 @@ def dump_and_load(databases: DatabasePool, url: str) -> str:
     """Copy a database into a new one with the options of docs/how-to/databases.md, and return the new URL."""
     (programs,) = databases.admin.execute("SELECT setting FROM pg_config WHERE name = 'BINDIR'").fetchall()[0]
     if not Path(programs, "pg_dump").exists():
-        pytest.skip("the server's pg_dump is not on this machine")
+        pytest.skip("the server's pg_dump is not on this machine (unset TEST_DATABASE_URL)")
     target = databases.create_database(empty=True)
     source_option, target_option = (f"--dbname={item.replace('+psycopg', '')}" for item in (url, target))
     dump = subprocess.check_output(

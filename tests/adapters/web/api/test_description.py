@@ -83,9 +83,14 @@ def test_names_in_the_description_are_unique() -> None:
 
 def test_every_list_has_a_cursor() -> None:
     document = json.loads(OPENAPI_FILE.read_text(encoding="utf-8"))
-    for name, schema in document["components"]["schemas"].items():
-        if next(iter(schema.get("properties", ())), None) == "items" and not name.endswith("Request"):
-            assert "next_cursor" in schema["properties"], f"derive {name} from CursorPage or SinglePage"
+    lists = {
+        name: schema
+        for name, schema in document["components"]["schemas"].items()
+        if next(iter(schema.get("properties", ())), None) == "items" and not name.endswith("Request")
+    }
+    assert lists
+    for name, schema in lists.items():
+        assert "next_cursor" in schema["properties"], f"derive {name} from CursorPage or SinglePage"
 
 
 async def test_link_opens_an_operation_in_the_reference(site: Site, browser: Browser) -> None:
@@ -108,7 +113,7 @@ async def test_reference_page_loads_only_local_files(site: Site) -> None:
         assert (await client.get(path)).status == 200, path
 
 
-@pytest.mark.skipif(shutil.which("curl") is None, reason="curl is not installed")
+@pytest.mark.skipif(shutil.which("curl") is None, reason="there is no curl (Debian: curl)")
 async def test_examples_in_the_guide_work(site: Site, tmp_path: Path) -> None:
     ana, *_ = await create_group(site.world)
     variables = {"URL": site.url, "TOKEN": (await create_api_client(site, ana)).token}

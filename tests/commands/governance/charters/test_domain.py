@@ -196,7 +196,7 @@ def test_invalid_toml_error_names_the_file(tmp_path: Path) -> None:
 
 
 def test_preset_files_have_fewer_than_a_hundred_lines() -> None:
-    assert all(len(file.read_text(encoding="utf-8").splitlines()) < 100 for file in PRESETS_DIR.glob("*.toml"))
+    assert max(len(file.read_text(encoding="utf-8").splitlines()) for file in PRESETS_DIR.glob("*.toml")) < 100
 
 
 def test_poll_kinds_inherit_unspecified_rules() -> None:
