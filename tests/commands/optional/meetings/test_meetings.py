@@ -51,13 +51,13 @@ async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World)
     await ana.send('/action add "Write to the schools" who:@dan due:friday')
     await dan.send("/vote P-1 agree")  # Voting alone does not count as attending.
     ended = await ana.send("/meeting adjourn M-1")
-    assert "Adjourned. 2 of 4 members attended. 1 action item." in ended.get_post(), (
+    assert "Adjourned. At least 2 of 4 members attended. 1 action item." in ended.get_post(), (
         "ben did something, and did not say so"
     )
     await ben.click("View minutes")
     await ben.click("I attended")
     minutes = (await dan.send("/meeting show M-1")).text
-    assert "ana. 3 of 4 members attended.\nGovernment: ana and ben.\nPrivate sector: cleo." in minutes
+    assert "ana. At least 3 of 4 members attended.\nGovernment: ana and ben.\nPrivate sector: cleo." in minutes
     assert (
         "1. Adopt the budget? ⟦P-1⟧\nana responded to an objection: We add them\n2. Book the room ⟦A-1⟧\nben"
         " completed the action item" in minutes

@@ -48,7 +48,7 @@ async def test_w3c_working_group_call_produces_equivalent_minutes(world: World) 
     await uma.send("/agenda next M-1 6")
     await uma.send('/minutes add "Please look at what I changed."')
     ended = await uma.send("/meeting adjourn M-1")
-    assert "Adjourned. 3 of 4 members attended. 2 action items." in ended.get_post()
+    assert "Adjourned. At least 3 of 4 members attended. 2 action items." in ended.get_post()
     await noor.click("View minutes")
     await noor.click("I attended")
 
