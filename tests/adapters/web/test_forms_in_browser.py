@@ -145,3 +145,29 @@ async def test_quick_poll_asks_for_a_ranking(chair: WebClient, browser: Browser)
     async with open_journey(browser, chair, f"{NEW_POLL_PATH}?method=choice") as journey:
         await journey.page.get_by_label("People choose").select_option("ranked")
         await expect(journey.page.locator("#preview")).to_contain_text("Rank options")
+
+
+@with_and_without_scripts
+async def test_time_poll_with_an_agenda_switches_on_meetings(
+    site: Site, chair: WebClient, browser: Browser, *, scripts: bool
+) -> None:
+    await site.world.get_actor("ana").send("/group modules off:meetings")
+    async with open_journey(browser, chair, NEW_POLL_PATH, scripts=scripts) as journey:
+        page = journey.page
+        await journey.choose("Find a time")
+        await refresh_form(journey)
+        await journey.fill("Title", "Weekly call")
+        await journey.choose("With an agenda and minutes")
+        await journey.choose("Wed 9 Dec, 09:00")
+        await journey.press("Next week")
+        await journey.choose("Thu 17 Dec, 16:00")
+        await refresh_form(journey)
+        await expect(page.get_by_role("checkbox", name="With an agenda and minutes")).to_be_checked()
+        await journey.check_page()
+        await journey.press("Post poll")
+        await expect(page.locator("h1")).to_have_text("Weekly call")
+
+        await site.world.get_actor("ben").send("/vote P-1 2")
+        await page.goto(f"{site.url}/harmattan/P-1")
+        await journey.press("Schedule this time")
+        await expect(page.locator("main")).to_contain_text("Add agenda item")
