@@ -32,6 +32,8 @@ class PersonTimezoneChanged(Event):
     """The event that a person has chosen another time zone, or that their platform reports one."""
 
     person_id: PersonId
+    old_timezone: str
+    """What they had chosen or their platform had reported, or "" if their group's applied."""
 
 
 @frozen

@@ -42,6 +42,8 @@ def follow_person_timezone(ctx: Context, event: PersonTimezoneChanged) -> None:
     """Plan a reader's next digests on their new clock."""
     for schedule in subscriptions.list_schedules_in_other_timezones(ctx.tx, event.person_id):
         services.plan_local_digests(ctx, schedule, people.get_group(ctx.tx, schedule.group_id))
+    if event.old_timezone:
+        services.send_awaited_issues(ctx, event.person_id, event.old_timezone)
 
 
 def list_group_series(tx: UnitOfWork, group: GroupProfile) -> Iterator[GroupSeries]:

@@ -9,12 +9,15 @@ from datetime import datetime, timedelta
 from bot.dates.recurrence import Recurrence
 from bot.dates.series import Series
 from bot.dates.series_phrase import SeriesPhrase
+from bot.dates.timezones import move_local_time
+from bot.domain.delivery_log import DeliveryReason, NotificationKind
 from bot.domain.members import GroupProfile
 from bot.errors import invalid_argument_error, require_change
 from bot.framework.summaries import SummaryContext
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen
 from bot.i18n import Text
+from bot.ids import PersonId
 from bot.parse.series import get_next_occurrence, make_series
 from bot.ports.queues import QueuePriority
 from commands.common.context import Context
@@ -29,9 +32,11 @@ from commands.digests.selectors.schedules import (
 )
 from storage import audit
 from storage.account import delivery_log
+from storage.account.delivery_log import Notification
 from storage.audit_kinds import DigestAudit
-from storage.digests import schedules
+from storage.digests import schedules, subscriptions
 from storage.digests.schedules import DigestIssue, DigestSchedule, ScheduleAudience
+from storage.members import people
 
 SENT_DIGEST_RETENTION_PERIOD = timedelta(days=366)
 """How long an issue stays in the archive."""
@@ -137,6 +142,25 @@ def plan_local_digests(ctx: Context, schedule: DigestSchedule, group: GroupProfi
         timezone = get_reader_timezone(ctx.tx, schedule, group, recipient.person_id, ctx.now)
         if timezone != group.timezone and (due_at := schedule.series.find_next(ctx.now, timezone, group.holidays)):
             delivery_log.schedule_notification_planning(ctx.tx, recipient.person_id, due_at)
+
+
+def send_awaited_issues(ctx: Context, person_id: PersonId, old_timezone: str) -> None:
+    """Give a reader who has returned to a group's clock the issue that was still to come on their old one."""
+    tx = ctx.tx
+    for schedule, issue in subscriptions.list_issues_for_person(tx, person_id, ctx.now - MAX_CLOCK_DIFFERENCE):
+        group = people.get_group(tx, schedule.group_id)
+        was_awaited = move_local_time(issue.period_end, group.timezone, old_timezone) > ctx.now
+        is_on_groups_clock = get_reader_timezone(tx, schedule, group, person_id, ctx.now) == group.timezone
+        if was_awaited and is_on_groups_clock and not delivery_log.has_entry(tx, person_id, issue.key):
+            entry = Notification(
+                person_id=person_id,
+                group_id=group.id,
+                kind=NotificationKind.DIGEST,
+                entity_key=issue.key,
+                send_at=ctx.now,
+                reason=DeliveryReason.SCHEDULED,
+            )
+            delivery_log.save_notification(tx, entry, ctx.now)
 
 
 def close_period(ctx: Context, schedule: DigestSchedule, group: GroupProfile) -> DigestIssue | None:

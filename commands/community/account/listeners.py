@@ -39,7 +39,7 @@ def sync_platform_profile(ctx: Context, event: ProfileReported) -> None:
     if (locale, timezone) != (person.platform_locale, person.platform_timezone):
         people.set_platform_locale(tx, person_id, locale, timezone)
     if timezone != person.platform_timezone:
-        ctx.emit_event(PersonTimezoneChanged(person_id))
+        ctx.emit_event(PersonTimezoneChanged(person_id, person.timezone or person.platform_timezone))
         delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
 
 

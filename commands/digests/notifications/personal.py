@@ -54,7 +54,8 @@ def list_issue_items(ctx: Context) -> Iterator[InboxItem]:
             return
     for schedule, issue in subscriptions.list_issues_for_person(ctx.tx, ctx.person_id, ctx.now - WEEK):
         local_ends = _parse_ends(_list_sent_keys(ctx.tx, ctx.person_id), schedule.group_id)
-        if any(abs(issue.period_end - end) < MIN_DIGEST_INTERVAL for end in local_ends):
+        near = [end for end in local_ends if abs(issue.period_end - end) < MIN_DIGEST_INTERVAL]
+        if near and _is_repeat(schedule, issue.period_end, people.get_group(ctx.tx, schedule.group_id).timezone, near):
             continue
         if ctx.is_planning_notifications or issue.period_end == schedule.period_end:
             render = partial(_render_issue, ctx, schedule, issue)
@@ -104,6 +105,18 @@ def list_local_items(ctx: Context) -> Iterator[InboxItem]:
             yield from _list_item_with_news(_make_reader(ctx, group.id, start, following or end), end, schedule, None)
 
 
+def _is_repeat(schedule: DigestSchedule, end: datetime, timezone: str, sent_ends: Iterable[datetime]) -> bool:
+    """Return whether a reader has had the digest that ends at `end` in `timezone`, on another clock.
+
+    If there is also a digest on the day before, a recent one may be that. One too many is better than none.
+    """
+    series = schedule.series
+    recent = [other for other in sent_ends if end - other < MIN_DIGEST_INTERVAL]
+    if recent and series and series.has_occurrence_on(series.get_day(end, timezone) - DAY, timezone):
+        return max(recent) >= end
+    return bool(recent)
+
+
 def _predates_schedule(ctx: Context, schedule: DigestSchedule, end: datetime) -> bool:
     """Return whether a digest is unsent, and its time had already passed when the schedule was set."""
     key = _make_key(schedule.group_id, end)
@@ -129,9 +142,7 @@ def _find_local_period_start(
     local_ends = _parse_ends(sent_keys, schedule.group_id) - {end}
     held_keys = [entry.entity_key for entry in delivery_log.list_planned_notifications(ctx.tx, ctx.person_id)]
     issue_ends = {issue.period_end for issue in issues if issue.key in (*sent_keys, *held_keys)}
-    if any(end - other < MIN_DIGEST_INTERVAL for other in local_ends) or any(
-        other >= min(end, group_end) for other in issue_ends
-    ):
+    if _is_repeat(schedule, end, timezone, local_ends) or any(other >= min(end, group_end) for other in issue_ends):
         return None
     if ends := local_ends | issue_ends:
         return None if _predates_schedule(ctx, schedule, end) else max(ends)
