@@ -11,7 +11,7 @@ from bot.framework.events import (
     PrivateButtonClicked,
 )
 from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
-from bot.framework.member_events import ProfileReported
+from bot.framework.member_events import PersonTimezoneChanged, ProfileReported
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.common.delivery import mentions
@@ -57,6 +57,7 @@ feature = Feature[UnitOfWork](
         listen_for(MembersChanged, listeners.replan_changed_members_notifications),
         listen_for(MemberDeactivated, listeners.refresh_deactivated_members_daily_message),
         listen_for(ProfileReported, listeners.sync_platform_profile),
+        listen_for(PersonTimezoneChanged, listeners.keep_skipped_message),
     ),
     hooks=(
         hooks.make_inbox_hook(

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from bot.blocks import Paragraph, StatusLine
 from bot.contracts.interactions import Reply
+from bot.dates.timezones import move_local_time
+from bot.domain.delivery_log import DeliveryReason
 from bot.domain.members import get_reported_locale_and_timezone, should_update_stored_name
 from bot.framework.events import (
     GroupHolidayChanged,
@@ -17,6 +21,7 @@ from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.i18n import LazyText
 from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
+from commands.common.delivery import timing
 from commands.community.account.notifications import daily_message
 from storage.account import delivery_log, notifications
 from storage.members import memberships, people
@@ -41,6 +46,27 @@ def sync_platform_profile(ctx: Context, event: ProfileReported) -> None:
     if timezone != person.platform_timezone:
         ctx.emit_event(PersonTimezoneChanged(person_id, person.timezone or person.platform_timezone))
         delivery_log.schedule_notification_planning(tx, person_id, ctx.now)
+
+
+def keep_skipped_message(ctx: Context, event: PersonTimezoneChanged) -> None:
+    """Keep a person's next regular message if its hour has already passed in their new time zone.
+
+    The planner would put it off until the following one, which is a week later for a weekly reader.
+    """
+    tx = ctx.tx
+    person = people.find_person(tx, event.person_id)
+    settings = notifications.find_settings(tx, event.person_id)
+    if person is None or settings is None or not settings.is_reachable(ctx.now):
+        return
+    old_timezone = event.old_timezone or person.first_group_locale.timezone
+    for entry in delivery_log.list_planned_notifications(tx, event.person_id):
+        is_regular = entry.reason in (DeliveryReason.NEXT_MESSAGE, DeliveryReason.BEFORE_DEADLINE)
+        if (
+            is_regular
+            and move_local_time(entry.send_at, old_timezone, settings.schedule.timezone) <= ctx.now < entry.send_at
+        ):
+            send_at = timing.postpone_to_working_hours(settings.schedule, entry.send_at)
+            delivery_log.save_notification(tx, replace(entry, send_at=send_at, reason=DeliveryReason.AT_ONCE), ctx.now)
 
 
 def replan_changed_members_notifications(ctx: Context, event: MembersChanged) -> None:
