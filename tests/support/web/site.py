@@ -343,12 +343,19 @@ async def start_smtp_server(mail_server: FakeMailServer, port: int, *, smtputf8:
 
 @asynccontextmanager
 async def open_site(
-    database_url: str, *, smtputf8: bool = True, start: datetime = START, **settings: str
+    database_url: str,
+    chats: Mapping[str, Gateway] | None = None,
+    /,
+    *,
+    smtputf8: bool = True,
+    start: datetime = START,
+    **settings: str,
 ) -> AsyncIterator[Site]:
     """Run a site on a database.
 
     Args:
         database_url: The database's URL.
+        chats: The gateways of chat platforms besides the console, by name.
         smtputf8: Whether the mail server accepts non-ASCII addresses.
         start: The time on the virtual clock.
         **settings: Environment variables that override the defaults. An empty value removes one.
@@ -374,6 +381,7 @@ async def open_site(
         platforms.append((web, email))
         gateways = {
             **gateways,
+            **(chats or {}),
             "web": email.gateway,
             "webhook": WebhookGateway(web.links.webhook_networks, clock),
         }
