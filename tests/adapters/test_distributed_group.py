@@ -18,6 +18,7 @@ from adapters.slack.rate_limit import RateLimiter
 from adapters.slack.workspaces import WorkspaceRegistry
 from bot.app.bootstrap import App
 from bot.domain.delivery_log import UNDO_DELAY
+from bot.ports.gateways import Gateway
 from tests.adapters.discord.fake_server import TIMEOUT_SECONDS, FakeDiscord
 from tests.adapters.discord.harness import DiscordHarness, FixedStartClock, InMemoryVault
 from tests.adapters.discord.users import get_text
@@ -91,7 +92,7 @@ async def platforms(slack: FakeSlack, pooled_database_url: str) -> AsyncIterator
     adapter = discord.make_platform(TIMEOUT_SECONDS, sync_interval_seconds=3600)
     workspaces = WorkspaceRegistry(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
-    chats = {"slack": SlackGateway(workspaces, RateLimiter(0.0)), "discord": adapter.gateway}
+    chats: dict[str, Gateway] = {"slack": SlackGateway(workspaces, RateLimiter(0.0)), "discord": adapter.gateway}
     async with open_site(pooled_database_url, chats, start=on_march(9, 12)) as site:
         app = site.world.app
         assert isinstance(app, App)
