@@ -24,7 +24,7 @@ def join_queue(
     if speech is None:
         speech = _add_speech(ctx, session, participant)
         speech.is_point_of_order = is_point_of_order
-        attendance.mark_present(ctx, session.meeting, participant)
+        attendance.mark_present(ctx, session.meeting, participant, is_implied=True)
     if subject:
         speech.subject = subject[:MAX_AGENDA_ITEM_LENGTH]
     return speech, _lock_in_next_speaker(ctx, session.meeting).speaker_queue.waiting_speeches[0] is speech
