@@ -37,6 +37,11 @@ card and of its minutes. Everybody has been reminded of tomorrow's M-2, which ha
 In `0.7.0`, Amina takes part by email, and has voted from a Spanish browser in Bogota. Monday's M-1 was adjourned with
 nothing written, and its minutes were emailed. Cleo has previewed a write-up of Tuesday's M-2, and Ana has just saved
 one of Wednesday's M-3. `sent.json` has their **Save** and **Undo**. Everybody has been told of tomorrow's M-4.
+
+In `0.7.1`, the record P-1 counts Cleo under "all", although she was away. Amina has been emailed the minutes of M-2,
+which have only a note. Ana has previewed a write-up of M-3 that lists "Ben (joined late)". Ben has had his reminder,
+and everybody has been told of tomorrow's M-4. `sent.json` has Ana's **Save**, and the **Yes** of the secret ballot P-2,
+from its card and from a page that Amina has open.
 """
 
 from __future__ import annotations
@@ -492,6 +497,58 @@ async def test_upgrade_from_0_7_0_repeats_nothing_and_keeps_hour_and_language(si
     for messages in (emails, "\n".join([*opened.list_dms("ben"), *later.list_dms("ben")])):
         assert "Lunch?" in messages
         assert "Board" not in messages
+
+
+@pytest.fixture
+async def site_with_open_page(empty_database_url: str) -> AsyncIterator[Site]:
+    async with open_upgraded_site(DATA_DIR / "0.7.1", empty_database_url) as site:
+        yield site
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_button_and_open_page_of_0_7_1_still_vote(site_with_open_page: Site) -> None:
+    sent = json.loads((DATA_DIR / "0.7.1/sent.json").read_bytes())
+    world = site_with_open_page.world
+    ben = world.get_actor("ben")
+
+    await click_button(ben, sent["yes_button"])
+    await site_with_open_page.make_client().post(sent["page_action"], sent["page_fields"])
+
+    await world.advance(days=14)
+    assert "Passed, 2 to 0" in (await ben.send("/poll show P-2")).text
+    await assert_verified(world)
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_write_up_that_was_previewed_in_0_7_1_is_saved(site_with_open_page: Site) -> None:
+    sent = json.loads((DATA_DIR / "0.7.1/sent.json").read_bytes())
+    ana = site_with_open_page.world.get_actor("ana")
+
+    await click_button(ana, sent["save_button"])
+
+    minutes = (await ana.send("/minutes M-3")).text
+    for part in ("Private sector: ben.", "Buy a tent", "It was cold."):
+        assert part in minutes
+
+
+@pytest.mark.ci
+@pytest.mark.postgres
+async def test_upgrade_from_0_7_1_repeats_nothing_and_changes_no_record(site_with_open_page: Site) -> None:
+    site = site_with_open_page
+    ana = site.world.get_actor("ana")
+    opened = await ana.send('/poll "Lunch?"')  # This wakes the planner.
+
+    later = await site.world.advance(hours=21)
+
+    emails = "\n".join(map(get_email_text, site.mail_server.take_emails()))
+    for messages in (emails, "\n".join([*opened.list_dms("ben"), *later.list_dms("ben")])):
+        assert "Lunch?" in messages
+        assert not [text for text in ("Board", "Outreach", "It rained.", "Call the venue") if text in messages]
+    await site.world.advance(days=7)
+    assert "4 of 4 present" in (await ana.send("/poll show P-1")).text
+    await assert_verified(site.world)
 
 
 async def assert_monsoon_continues(world: World, sent: dict[str, Any]) -> None:
