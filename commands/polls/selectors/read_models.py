@@ -118,6 +118,7 @@ def make_summary(
         by_stakeholder_group=rows,
         is_silence_a_concern=_is_silence_a_concern(poll, live.rows, ctx.now),
         last_call_notice=ctx.localize_optional(format_last_call(poll, live.rows, live.last_call_until)),
+        has_had_last_call=poll.last_call is not None,
     )
     # A cancelled poll keeps its count only if the votes were already visible.
     has_count = state is not PollState.CANCELLED or poll.has_result
