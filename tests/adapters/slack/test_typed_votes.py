@@ -1,0 +1,48 @@
+"""Tests of typed votes that have to wait for a question, although no draft may hold their choice."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.adapters.slack.fake_server import FakeSlack, Json
+from tests.adapters.slack.harness import SlackRig
+from tests.adapters.slack.users import SlackUser, add_slack_user
+
+COFFEE = "C0COFFEE"
+
+
+@pytest.fixture
+async def ana(slack: FakeSlack, rig: SlackRig) -> SlackUser:
+    """A member of Tea and of Coffee, each of which has an open poll."""
+    ana = add_slack_user(slack, rig.deliver, "ana")
+    await ana.run_command('group create "Tea" zone:UTC stakeholders:none rules:majority')
+    await ana.run_command('group create "Coffee" zone:UTC stakeholders:none rules:majority', COFFEE)
+    await ana.run_command('poll open "Lunch?" options:"Rome|Oslo"')
+    await ana.run_command('poll open "Dinner?" options:"Rome|Oslo"', COFFEE)
+    return ana
+
+
+def get_initial_texts(form: Json) -> dict[str, str | None]:
+    return {each["block_id"]: each["element"].get("initial_value") for each in form["blocks"] if "element" in each}
+
+
+async def test_title_survives_the_question_for_the_group(ana: SlackUser) -> None:
+    which_group = await ana.run_command('vote "Lunch?" Rome', f"D{ana.id}")
+
+    assert "does not belong to this group" in (await ana.click_button("Coffee", which_group)).text
+    assert "You voted *Rome*" in (await ana.click_button("Tea", which_group)).block_text
+
+
+async def test_title_of_two_groups_is_asked_for_again(ana: SlackUser) -> None:
+    await ana.run_command('poll open "Lunch?" options:"Rome|Oslo"', COFFEE)
+
+    form = await ana.click_for_modal("Tea", await ana.run_command('vote "Lunch?" Rome', f"D{ana.id}"))
+
+    assert get_initial_texts(form).items() >= {("poll", None), ("choice", "Rome")}
+
+
+@pytest.mark.parametrize("choice", ["Rome", '"Rome"', "Roem"])
+async def test_reason_is_not_taken_for_a_title(ana: SlackUser, choice: str) -> None:
+    form = await ana.click_for_modal("Tea", await ana.run_command(f'vote {choice} "It is near"', f"D{ana.id}"))
+
+    assert get_initial_texts(form).items() >= {("choice", choice.strip('"')), ("reason", "It is near")}
