@@ -46,3 +46,14 @@ async def test_reason_is_not_taken_for_a_title(ana: SlackUser, choice: str) -> N
     form = await ana.click_for_modal("Tea", await ana.run_command(f'vote {choice} "It is near"', f"D{ana.id}"))
 
     assert get_initial_texts(form).items() >= {("choice", choice.strip('"')), ("reason", "It is near")}
+
+
+async def test_newcomer_ranks_in_secret_with_quotes(slack: FakeSlack, rig: SlackRig, ana: SlackUser) -> None:
+    for name in ("ben", "cleo"):
+        await add_slack_user(slack, rig.deliver, name).run_command("join")
+    await ana.run_command('poll open "Where?" options:"Accra|Lima|Oslo" method:ranked votes:secret')
+    dora = add_slack_user(slack, rig.deliver, "dora")
+
+    ballot = await dora.click_for_modal("Join", await dora.run_command('vote P-2 "Lima" "Oslo"'))
+
+    assert "1. Lima 2. Oslo" in " ".join((await dora.submit_modal(ballot, {})).block_text.split())
