@@ -48,6 +48,12 @@ async def test_reason_is_not_taken_for_a_title(ana: SlackUser, choice: str) -> N
     assert get_initial_texts(form).items() >= {("choice", choice.strip('"')), ("reason", "It is near")}
 
 
+async def test_blank_title_in_a_channel_without_a_group_asks_for_the_group(ana: SlackUser) -> None:
+    form = await ana.open_modal('vote " " Rome', "C0RANDOM")
+
+    assert get_initial_texts(form).keys() == {"group"}
+
+
 async def test_newcomer_ranks_in_secret_with_quotes(slack: FakeSlack, rig: SlackRig, ana: SlackUser) -> None:
     for name in ("ben", "cleo"):
         await add_slack_user(slack, rig.deliver, name).run_command("join")
