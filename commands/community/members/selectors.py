@@ -123,7 +123,7 @@ def resolve_user_group_members(ctx: Context, user_group: PlatformUserGroup, left
     erased = erased_accounts.filter_erased_accounts(ctx.tx, user_group.accounts)
     for account, name in user_group.accounts.items():
         person_id = people.find_person_id(ctx.tx, account)
-        known_name = "" if person_id is None else people.get_person_name(ctx.tx, person_id)
+        known_name = "" if person_id is None else people.get_name_in_group(ctx.tx, ctx.group.id, person_id)
         person = PersonRef(known_name or name, account, person_id)
         if account in erased and find_latest_membership(ctx, person) is None:
             left_out.append(name)
