@@ -9,6 +9,7 @@ from playwright.async_api import expect
 
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.web.journey import open_journey
 from tests.support.web.site import Site
 
 
@@ -86,3 +87,23 @@ async def test_organizer_names_a_chair_and_applies_a_room_to_the_series(site: Si
         await expect(page.get_by_text("Meeting updated").first).to_be_visible()
     await ana.send("/meeting cancel M-1 confirmed:yes")
     assert "Room 2" in (await ana.send("/meeting show M-2")).text
+
+
+@pytest.mark.ci
+async def test_everybody_leaves_out_whoever_is_away(site: Site, browser: Browser) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send("/member role Amina facilitator")
+    await ana.send('/away "in 10 days"')
+    await ana.send('/meet "Call" "in 1 hour"')
+    await site.world.advance(hours=4)
+    async with open_journey(browser, amina, "/harmattan/M-1") as journey:
+        await journey.press("Write up")
+        await journey.choose("Everybody")
+        await journey.press("Preview")
+        await expect(journey.sheet).to_contain_text("sent apologies: ana.")
+        await journey.press("Edit")
+        await journey.sheet.locator("[type=checkbox][value=ana]").check()
+        await journey.press("Preview")
+        await journey.press("Save")
+    assert "2 of 2 members" in (await ana.send("/minutes M-1")).text
