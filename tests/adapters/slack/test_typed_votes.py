@@ -63,3 +63,19 @@ async def test_newcomer_ranks_in_secret_with_quotes(slack: FakeSlack, rig: Slack
     ballot = await dora.click_for_modal("Join", await dora.run_command('vote P-2 "Lima" "Oslo"'))
 
     assert "1. Lima 2. Oslo" in " ".join((await dora.submit_modal(ballot, {})).block_text.split())
+
+
+@pytest.mark.parametrize("poll", ["P-2", '"Where?"'])
+async def test_second_choice_survives_the_question_for_the_group(ana: SlackUser, poll: str) -> None:
+    await ana.run_command('poll open "Where?" options:"Accra|Lima|Oslo" method:ranked')
+
+    receipt = await ana.click_button("Tea", await ana.run_command(f'vote {poll} "Lima" "Oslo"', "C0RANDOM"))
+
+    assert "1. Lima 2. Oslo" in " ".join(receipt.block_text.split())
+
+
+async def test_ranking_that_has_lost_a_choice_is_not_cast_unseen(ana: SlackUser) -> None:
+    await ana.run_command('poll open "Where?" options:"Accra|Lima|Oslo" method:ranked')
+    which_group = await ana.run_command('vote "Where?" "Lima" "Oslo" "Accra"', "C0RANDOM")
+
+    assert "choice 3" in get_initial_texts(await ana.click_for_modal("Tea", which_group))
