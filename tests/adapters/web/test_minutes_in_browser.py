@@ -107,3 +107,16 @@ async def test_everybody_leaves_out_whoever_is_away(site: Site, browser: Browser
         await journey.press("Preview")
         await journey.press("Save")
     assert "2 of 2 members" in (await ana.send("/minutes M-1")).text
+
+
+@pytest.mark.ci
+async def test_everybody_does_not_tick_itself(site: Site, browser: Browser) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send("/member role Amina facilitator")
+    await site.world.advance(days=2)
+    await ana.send('/away "in 10 days"')
+    async with open_journey(browser, amina, "/harmattan/decisions") as journey:
+        await journey.press("Record a decision")
+        await journey.choose("Amina")
+        assert not await journey.page.get_by_label("Everybody").is_checked()
