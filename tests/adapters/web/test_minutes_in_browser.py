@@ -120,3 +120,25 @@ async def test_everybody_does_not_tick_itself(site: Site, browser: Browser) -> N
         await journey.press("Record a decision")
         await journey.choose("Amina")
         assert not await journey.page.get_by_label("Everybody").is_checked()
+
+
+@pytest.mark.ci
+async def test_unticking_an_attendee_on_leave_takes_her_off_a_record(site: Site, browser: Browser) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send("/member role Amina facilitator")
+    await ana.send('/away "in 10 days"')
+    await site.world.advance(days=1)
+    async with open_journey(browser, amina, "/harmattan/decisions") as journey:
+        await journey.press("Record a decision")
+        await journey.fill("What was agreed?", "Rent the hall")
+        await journey.choose("Everybody")
+        await journey.sheet.locator("[type=checkbox][value=ana]").check()
+        await journey.press("Record decision")
+        await journey.page.goto(f"{site.url}/harmattan/P-1")
+        await journey.page.evaluate("document.querySelectorAll('main details').forEach(menu => menu.open = true)")
+        await journey.press("Edit")
+        await journey.choose("Everybody")
+        await journey.sheet.locator("[type=checkbox][value=ana]").uncheck()
+        await journey.press("Save")
+    assert "1 of 2 present" in (await ana.send("/poll show P-1")).text
