@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from datetime import datetime
-from functools import cache
+from functools import cache, partial
 from sys import intern
 from typing import Any, Final, NamedTuple
 
@@ -60,6 +60,14 @@ _GROUP_ID: Final = sa.bindparam("group_id", type_=sa.Integer)
 """Queries are built once, because a server may have thousands of groups."""
 
 
+EntryProgress = Callable[[int], None]
+"""Receives the number of verified entries, again and again until the tables have been compared too."""
+
+
+def _ignore_progress(entry_count: int) -> None:
+    pass
+
+
 class VerificationError(StorageError):
     """Groups failed verification. `reports` has their problems, and `consequence` says what to do."""
 
@@ -87,17 +95,24 @@ def verify_all_groups(connection: sa.Connection) -> Iterator[VerificationReport]
         yield verify_group(connection, group_id, is_for_operator=True)
 
 
-def verify_group(connection: sa.Connection, group_id: int, *, is_for_operator: bool = False) -> VerificationReport:
+def verify_group(
+    connection: sa.Connection,
+    group_id: int,
+    *,
+    is_for_operator: bool = False,
+    on_progress: EntryProgress = _ignore_progress,
+) -> VerificationReport:
     """Verify a group's whole log, and compare its audited rows with it.
 
     Unless the report `is_for_operator`, it does not name a voter whom their poll still hides from members.
     """
     name = _quote_value(connection.scalar(sa.select(_GROUP_TABLE.c.name).where(_GROUP_TABLE.c.id == group_id)))
     logged = _LoggedRows()
-    log = _verify_log(connection, group_id, None, logged)
+    log = _verify_log(connection, group_id, None, logged, on_progress)
     if isinstance(log, AuditLogDamage):
         return VerificationReport(name, log)
-    comparison = _Comparison(connection, group_id, logged, names_all_voters=is_for_operator)
+    on_row = partial(on_progress, log.entry_count)
+    comparison = _Comparison(connection, group_id, logged, on_row, names_all_voters=is_for_operator)
     comparison.compare_tables()
     comparison.compare_counts()
     return VerificationReport(name, log, tuple(comparison.differences), comparison.difference_count)
@@ -105,7 +120,7 @@ def verify_group(connection: sa.Connection, group_id: int, *, is_for_operator: b
 
 def verify_new_entries(connection: sa.Connection, group_id: int, known: ValidChain) -> ValidChain | AuditLogDamage:
     """Verify only the entries that follow those of an earlier verification. No table is compared."""
-    return _verify_log(connection, group_id, known, _LoggedRows())
+    return _verify_log(connection, group_id, known, _LoggedRows(), _ignore_progress)
 
 
 def _select_raw(columns: Iterable[sa.Column[Any]], *conditions: sa.ColumnElement[bool]) -> _Query:
@@ -142,16 +157,13 @@ _LATER_PERSONAL_VALUES: Final = (
 
 
 def _verify_log(
-    connection: sa.Connection, group_id: int, known: ValidChain | None, logged: _LoggedRows
+    connection: sa.Connection, group_id: int, known: ValidChain | None, logged: _LoggedRows, on_progress: EntryProgress
 ) -> ValidChain | AuditLogDamage:
     """Verify the chain, its stored head, and all that is stored beside each entry. Replay it into `logged`."""
     after = known.entry_count if known else 0
     query = _LATER_ENTRIES if known else _ENTRIES
     with closing(_read_rows(connection, query, group_id=group_id, after=after)) as entries:
-        chain = audit_chain.verify_chain(
-            ((entry["body"], entry["hash"]) if _replay_entry(entry, logged) else ("", "") for entry in entries),
-            known,
-        )
+        chain = audit_chain.verify_chain(_replay_entries(entries, logged, on_progress), known)
     if isinstance(chain, audit_chain.BrokenChain):
         return AuditLogDamage(chain.first_broken_seq)
     # A truncated log is still a valid chain, but its head differs from the one that the group stores.
@@ -161,7 +173,16 @@ def _verify_log(
         return AuditLogDamage(min(chain.entry_count, count if isinstance(count, int) else 0) + 1)
     if chain.head_hash != (head_hash or audit_chain.GENESIS_HASH):
         return AuditLogDamage(max(count, 1))
-    return _find_changed_personal_value(connection, group_id, after) or chain
+    return _find_changed_personal_value(connection, group_id, after, partial(on_progress, count)) or chain
+
+
+def _replay_entries(
+    entries: Iterable[Mapping[str, Any]], logged: _LoggedRows, on_progress: EntryProgress
+) -> Iterator[tuple[str, str]]:
+    """Yield each entry's body and hash, or empty ones, which break the chain, if its columns disagree."""
+    for count, entry in enumerate(entries, 1):
+        yield (entry["body"], entry["hash"]) if _replay_entry(entry, logged) else ("", "")
+        on_progress(count)
 
 
 def _replay_entry(entry: Mapping[str, Any], logged: _LoggedRows) -> bool:
@@ -188,10 +209,13 @@ def _replay_entry(entry: Mapping[str, Any], logged: _LoggedRows) -> bool:
     return isinstance(entry["body"], str)
 
 
-def _find_changed_personal_value(connection: sa.Connection, group_id: int, after: int) -> AuditLogDamage | None:
+def _find_changed_personal_value(
+    connection: sa.Connection, group_id: int, after: int, on_row: Callable[[], None]
+) -> AuditLogDamage | None:
     """Return the first personal value that does not match its hash. One that is missing counts as erased."""
     with connection.execute(_LATER_PERSONAL_VALUES, {"group_id": group_id, "after": after}) as rows:
         for seq, field, salt, value, body in map(list, rows):
+            on_row()
             hashes = json.loads(body).get("personal")
             if not (
                 isinstance(hashes, dict)
@@ -330,12 +354,19 @@ class _Comparison:
     """The comparison of one group's audited rows with those in its log."""
 
     def __init__(
-        self, connection: sa.Connection, group_id: int, logged: _LoggedRows, *, names_all_voters: bool
+        self,
+        connection: sa.Connection,
+        group_id: int,
+        logged: _LoggedRows,
+        on_row: Callable[[], None],
+        *,
+        names_all_voters: bool,
     ) -> None:
         self._connection = connection
         self._names_all_voters = names_all_voters
         self._group_id = group_id
         self._logged = logged
+        self._on_row = on_row
         self._unmatched_poll_ids = set[int]()
         """The polls that were added or deleted. Their votes and voters are not reported one by one."""
         self._differing_poll_ids = set[int]()
@@ -356,6 +387,7 @@ class _Comparison:
     def compare_counts(self) -> None:
         """Compare each result with the votes, which may have been changed only for the count."""
         for poll in list(_read_rows(self._connection, _CLOSED_POLLS, group_id=self._group_id)):
+            self._on_row()
             if poll["id"] in self._differing_poll_ids:
                 continue
             if not _has_counted_stored_votes(self._connection, poll["id"], poll["result"]) and (
@@ -366,6 +398,7 @@ class _Comparison:
     def _compare_table(self, audited: AuditedTable) -> None:
         unseen_keys = set(self._logged.list_keys(audited))
         for stored in _read_rows(self._connection, _select_audited_rows(audited), group_id=self._group_id):
+            self._on_row()
             key = audited.get_key(stored)
             unseen_keys.discard(key)
             logged = self._logged.find(audited, key)

@@ -6,6 +6,7 @@ import asyncio
 import json
 from collections.abc import AsyncIterator, Callable, Mapping
 from datetime import datetime, timedelta
+from functools import partial
 from typing import Any
 
 import pytest
@@ -16,13 +17,14 @@ from bot.domain import audit_chain
 from bot.framework.registry import Registry
 from bot.ports.clock import Clock
 from bot.ports.gateways import Gateway
-from commands.governance.audit import selectors
 from commands.governance.audit.feature import feature as audit_feature
 from storage import audit
 from storage.audit import AuditEntry, PersonalValue
 from storage.db.base import get_table
 from storage.engine.idempotency import HandledRequest
+from storage.services.store import Store
 from storage.session import UnitOfWork
+from tests.support.database.stores import insert_group
 from tests.support.harness import START, Actor, World, format_response
 from tests.support.samples import sample_feature
 from tests.support.scenarios.sample_group import get_sample_group_id
@@ -303,23 +305,6 @@ async def test_tampering_is_detected(sample_world: World, sample_group: list[Act
         await sample_world.app.store.write(restore_rows)
 
 
-async def test_verification_of_a_long_log_is_incremental(
-    sample_world: World, sample_group: list[Actor], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Only new entries are read, until the whole log is verified again an hour later."""
-    monkeypatch.setattr(selectors, "MAX_UNCACHED_ENTRIES_FOR_COMMAND", 3)
-    ana, _ = sample_group
-    for _ in range(3):
-        await ana.send("/tea cup")
-    assert "The audit log is intact (all 5 entries checked)" in await verify_log(sample_world)
-    await ana.send("/tea cup")
-    assert "Only newer entries have been checked since. Latest hash: 6-" in await verify_log(sample_world)
-    await sample_world.app.store.write(_make_update(body="x"))
-    assert "The audit log was intact at the last full check" in await verify_log(sample_world)
-    await sample_world.advance(hours=1)
-    assert "The audit log has been altered. Entry 4" in await verify_log(sample_world)
-
-
 async def test_erasing_personal_values_keeps_the_chain_valid(sample_world: World, sample_group: list[Actor]) -> None:
     ana, _ = sample_group
     await ana.send("/tea cup reason:mine")
@@ -328,3 +313,23 @@ async def test_erasing_personal_values_keeps_the_chain_valid(sample_world: World
     await sample_world.app.store.write(lambda tx: tx.exec(sa.delete(get_table(PersonalValue))).rowcount)
     assert await verify_log(sample_world) == good
     assert await sample_world.read_db(lambda tx: list(audit.iter_personal_values(tx, 1))) == []
+
+
+async def test_private_ids_are_the_same_among_a_few_as_in_the_whole_log(store: Store) -> None:
+    public_from = START + timedelta(days=1)
+    links = {"P-2": "P-1", "O-1": "P-2", "O-2": "P-3", "P-3": "P-4", "P-4": "P-3"}
+
+    def write(tx: UnitOfWork) -> None:
+        insert_group(tx)
+        audit.append_entry(tx, 1, sample_feature.TeaAudit.CUP, START, actor=None, subject="P-1")
+        for subject, poll in links.items():
+            audit.append_entry(
+                tx, 1, sample_feature.TeaAudit.CUP, public_from, actor=None, subject=subject, facts={"poll": poll}
+            )
+
+    await store.write(write)
+    find_private = partial(audit.get_private_short_ids, group_id=1, public_from=public_from)
+    private = await store.read(find_private)
+    assert private == {"P-1", "P-2", "O-1"}
+    for short_id in ("P-1", *links):
+        assert (short_id in await store.read(partial(find_private, among={short_id}))) == (short_id in private)

@@ -28,7 +28,10 @@ class LiveCard:
 
 @frozen
 class Page:
-    """A template, and the read models that it shows. They are read in one transaction."""
+    """A template, and the read models that it shows. They are read in one transaction.
+
+    The page is not cached while a read model has a true `is_in_progress`.
+    """
 
     path: str
     """A FastAPI path. `{poll:P}` matches a short id such as P-1, and `{period:period}` a year, quarter or month."""
@@ -37,6 +40,8 @@ class Page:
     """The `Query.path` for each variable of the template. If one is refused, the page is not found."""
     optional_queries: Mapping[str, str] = field(default_factory=dict)
     """Likewise, but the variable is None if the viewer may not read it, or if its feature is not installed."""
+    fixed_filters: Mapping[str, str] = field(default_factory=dict)
+    """Filters that apply to the page itself, but not to its files."""
     command: str = ""
     """The path of a read-only command. Its button leads here, unless it has further arguments."""
     csv_query: str = ""

@@ -9,6 +9,7 @@ PAGES = (
         "audit/list.html",
         {"verification": "audit/verification"},
         {"entries": "audit"},
+        fixed_filters={"wait": "no"},
         command="audit show",
     ),
 )

@@ -10,6 +10,7 @@ from commands.common.context import Context
 from commands.governance.audit import selectors, views
 from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
 from storage import audit
+from storage.services.integrity_checks import CheckPendingError
 
 router = CommandRouter()
 
@@ -48,6 +49,7 @@ def _format_line(ctx: Context, entry: audit.AuditEntry, names: dict[ParticipantN
 def verify_audit_log(ctx: Context, command: VerifyAuditLog) -> Reply:
     """Verify the audit log and the tables, and look for the hash that the caller has kept, if they give one.
 
+    A long check runs in the background, and the reply waits for it.
     On a web page, `file` downloads the published log instead.
 
     Raises:
@@ -58,7 +60,10 @@ def verify_audit_log(ctx: Context, command: VerifyAuditLog) -> Reply:
     checkpoint = audit_export.parse_checkpoint(command.hash)
     if command.hash and checkpoint is None:
         raise invalid_argument_error("hash", views.INCOMPLETE_HASH_ERROR_TEXT)
-    check = selectors.check_integrity(ctx, selectors.MAX_UNCACHED_ENTRIES_FOR_COMMAND)
+    check = ctx.tx.integrity_checker.check(ctx.tx, ctx.group.id)
+    if check.running:
+        raise CheckPendingError(check.running)
+    assert check.report is not None
     if checkpoint is None or not check.report.is_verified:
         return Reply(views.render_verification(check.report, check.reused_from, export_url=_get_export_url(ctx)))
     entry = audit.find_by_hash(ctx.tx, ctx.group.id, checkpoint.hash)

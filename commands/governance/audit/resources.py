@@ -7,6 +7,7 @@ from typing import Final
 
 from bot.domain import audit_export
 from bot.domain.audit_chain import ValidChain
+from bot.domain.audit_report import AuditLogDamage
 from bot.domain.schemas import PAGE_SIZE, CursorPage
 from bot.errors import CommandError
 from bot.framework.feature import EntityLookup
@@ -16,9 +17,9 @@ from commands.common.context import Context
 from commands.governance.audit import schemas, selectors, views
 from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
 from commands.governance.audit.schemas import AuditEntry, HashStatus
-from commands.governance.audit.selectors import MAX_UNCACHED_ENTRIES_FOR_PAGES
 from storage import audit
 from storage.audit_kinds import ActionItemAudit
+from storage.services.integrity_checks import CheckPendingError
 from storage.session import UnitOfWork
 
 MAX_PUBLIC_ENTRIES: Final = 10
@@ -37,18 +38,28 @@ def list_entries(ctx: Context, command: ShowAuditLog, filters: schemas.AuditFilt
 def get_verification(
     ctx: Context, command: VerifyAuditLog, filters: schemas.VerificationFilters
 ) -> schemas.Verification:
-    """Verify the audit log and the tables, and look for a hash that the caller saved."""
-    check = selectors.check_integrity(ctx, MAX_UNCACHED_ENTRIES_FOR_PAGES)
-    result = check.report.log
-    differences = check.report.list_differences() if ctx.membership_or_none else []
-    chain = result if isinstance(result, ValidChain) else None
+    """Verify the audit log and the tables, and look for a hash that the caller saved.
+
+    A long log is verified in the background. The result is then that of its last full check and of the newer entries.
+    """
+    check = ctx.tx.integrity_checker.check(ctx.tx, ctx.group.id)
+    report, running = check.report, check.running
+    if running and report is None and filters.wait:
+        raise CheckPendingError(running)
+    log = report.log if report else None
+    chain = log if isinstance(log, ValidChain) else None
+    differences = report.list_differences() if report and ctx.membership_or_none else []
     return schemas.Verification(
-        first_damaged_entry_id=None if isinstance(result, ValidChain) else result.entry_number,
+        has_result=report is not None,
+        first_damaged_entry_id=log.entry_number if isinstance(log, AuditLogDamage) else None,
         entry_count=chain.entry_count if chain else None,
         latest_hash=str(audit_export.AuditCheckpoint(chain.head_hash, chain.entry_count)) if chain else None,
-        difference_count=check.report.difference_count,
+        difference_count=report.difference_count if report else 0,
         differences=[ctx.localize(text) for text in differences],
         last_full_check_at=check.reused_from,
+        progress=schemas.CheckProgress(checked_entry_count=running.checked_entry_count, entry_count=running.entry_count)
+        if running
+        else None,
         # In a damaged log, an entry that was altered can still have its old hash stored beside it.
         lookup=_look_up_hash(ctx, filters.hash) if filters.hash and chain else None,
         public_entries=None if ctx.membership_or_none else _list_public_entries(ctx),
@@ -65,7 +76,6 @@ def _look_up_hash(ctx: Context, text: str) -> schemas.HashLookup:
 
 def _list_public_entries(ctx: Context) -> list[AuditEntry]:
     """List the latest entries that are exported or anonymous, and that concern an entity with a public page."""
-    hidden = selectors.get_hidden_short_ids(ctx)
     prefixes = _list_page_prefixes(ctx)
     kinds = ctx.registry.audit.public_acts.keys() | ctx.registry.audit.anonymous_kinds
     undone = audit.get_undone_numbers(ctx.tx, ctx.group.id)
@@ -74,12 +84,12 @@ def _list_public_entries(ctx: Context) -> list[AuditEntry]:
         for row in audit.list_latest_entries(ctx.tx, ctx.group.id, limit=MAX_SCANNED_ENTRIES)
         if row.seq not in undone
         and row.kind in kinds
-        and row.subject not in hidden
         # A series adds its next action item as its owner's day ends, which would show their time zone.
         and not (row.kind == ActionItemAudit.ADDED and row.actor_number is None)
         and row.subject.startswith(prefixes)
     ]
-    return _to_schemas(ctx, rows[:MAX_PUBLIC_ENTRIES])
+    hidden = selectors.get_hidden_short_ids(ctx, {row.subject for row in rows})
+    return _to_schemas(ctx, [row for row in rows if row.subject not in hidden][:MAX_PUBLIC_ENTRIES])
 
 
 def _list_page_prefixes(ctx: Context) -> tuple[str, ...]:

@@ -58,11 +58,22 @@ class VerificationFilters(Schema):
 
     hash: FilterText = ""
     """A hash that was saved earlier."""
+    wait: bool = True
+    """Whether to wait if a long log has no result yet, as after a restart. Otherwise `has_result` can be false."""
+
+
+class CheckProgress(Schema):
+    """How far a full check has come. After the last entry, it compares the tables."""
+
+    checked_entry_count: int
+    entry_count: int
 
 
 class Verification(Schema):
     """The result of verifying the log and the tables. Only a hash that was saved earlier can rule out tampering."""
 
+    has_result: bool
+    """If false, nothing is known yet: the fields up to `last_full_check_at` are empty, and so is `lookup`."""
     first_damaged_entry_id: int | None
     """Null if the chain is intact. Otherwise the next two fields are null."""
     entry_count: int | None
@@ -73,10 +84,17 @@ class Verification(Schema):
     """A sentence about each of the first differences. Empty for visitors."""
     last_full_check_at: AwareDatetime | None
     """When the tables and older entries of a large group were last verified. Null if that was just now."""
+    progress: CheckProgress | None
+    """The full check that is running in the background, if there is one. The other fields do not include it."""
     lookup: HashLookup | None
     """The result of looking for the given hash. Null without one, or if the log is damaged."""
     public_entries: list[AuditEntry] | None
     """The latest entries that anyone may see. Null for members, who can list all of them."""
+
+    @property
+    def is_in_progress(self) -> bool:
+        """Whether a page that shows this is outdated at once."""
+        return self.progress is not None
 
     @property
     def has_numbering_gaps(self) -> bool:

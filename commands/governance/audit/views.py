@@ -79,6 +79,7 @@ def render_verification(
     unless that was just now.
     """
     result = report.log
+    age = (Footnote(Text("Last full check: {time}.", time=ShortDateTime(reused_from))),) if reused_from else ()
     if isinstance(result, AuditLogDamage):
         if result.is_only_personal_value_changed:
             text = Text(
@@ -90,11 +91,12 @@ def render_verification(
                 "Entry {seq} has been altered or is missing. Please report this to the server administrator.",
                 seq=result.entry_number,
             )
-        return (StatusLine(Text("The audit log has been altered."), text),)
+        return (StatusLine(Text("The audit log has been altered."), text), *age)
     if report.difference_count:
         headline = Text("The group’s data does not match its audit log.")
         advice = Text("It has been changed outside Convenor. Please report this to the server administrator.")
-        return StatusLine(headline, advice), Paragraph(join_lines(*report.list_differences(MAX_DIFFERENCES_IN_CHAT)))
+        differences = Paragraph(join_lines(*report.list_differences(MAX_DIFFERENCES_IN_CHAT)))
+        return StatusLine(headline, advice), differences, *age
     summary = _render_summary(result, reused_from)
     newest = Footnote(Text("Latest hash: {hash}", hash=Code(_format_head(result))))
     export_note = (

@@ -18,7 +18,6 @@ from adapters.console.script import parse_script
 from bot.app import check
 from bot.app.restore import restore_backup
 from bot.rendering.audit_report import format_failed_reports, format_problems
-from commands.governance.audit import resources, selectors
 from commands.polls.services.vote_invalidation import compute_text_versions
 from storage import audit
 from storage.audit_kinds import LogAudit, PollAudit
@@ -447,42 +446,22 @@ async def test_page_names_the_differences_to_members_only(site: Site) -> None:
     assert "(#2)" not in public_text
 
 
-async def test_page_confirms_a_hash_only_after_checking_its_entry(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(resources, "MAX_UNCACHED_ENTRIES_FOR_PAGES", 0)
-    monkeypatch.setattr(selectors, "_cached_checks", {})
+async def test_page_confirms_a_hash_only_after_checking_its_entry(site: Site) -> None:
     await play_lines(site.world, "ana: /group create Oolong\nana: /group settings public:yes\n+3d")
     saved_hash = await site.world.read_db(lambda tx: audit.find_entry_hash(tx, 1, 1))
     member = await sign_in_as(site, "ana")
     path = f"/oolong/audit?hash={saved_hash}"
     assert "has not been altered" in (await member.get(path)).visible_text
     tamper_with_database(site.world.url, "UPDATE audit_entry SET body = '{}' WHERE seq = 1")
-    for minutes, finding in ((5, "was intact at the last full check"), (60, "Entry 1 failed verification")):
-        await site.world.advance(minutes=minutes)
-        text = (await member.get(path)).visible_text
-        assert finding in text
-        assert "has not been altered" not in text
+    text = (await member.get(path)).visible_text
+    assert "Entry 1 failed verification" in text
+    assert "has not been altered" not in text
 
 
 async def test_further_differences_are_counted(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     await create_history(world)
     monkeypatch.setattr(verification, "MAX_NAMED_DIFFERENCES", 2)
     assert list_problems(world.url, "DELETE FROM ballot WHERE poll_id = 2")[2:] == ["And 2 more."]
-
-
-async def test_large_group_is_told_when_its_tables_were_compared(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(selectors, "MAX_UNCACHED_ENTRIES_FOR_COMMAND", 3)
-    monkeypatch.setattr(selectors, "_cached_checks", {})
-    await create_history(world)
-    ben = world.get_actor("ben")
-    saved_hash = (await ben.send("/audit verify")).text.partition("Latest hash: ")[2].split()[0]
-    tamper_with_database(world.url, CHANGE_QUESTION)
-    text = (await ben.send(f"/audit verify {saved_hash}")).text
-    assert "was intact at the last full check (Thu 3 Dec, 09:00)" in text
-    assert "This hash matches entry" in text
-    assert "is intact" not in text
-    assert "has not been altered" not in text
-    await world.advance(hours=1)
-    assert "Poll P-1: question differs" in (await ben.send("/audit verify")).text
 
 
 @pytest.mark.threads
