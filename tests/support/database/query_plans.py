@@ -35,7 +35,7 @@ FULL_SCAN_FUNCTIONS: Final = {
     "polls.interruptions.resume_after_downtime": "once, when downtime ends",
     "polls.interruptions.postpone_cards": "when a platform answers again after an outage",
     "polls.interruptions.resume_after_outage": "once, when an outage ends",
-    "polls.interruptions._list_proposals": "when downtime or an outage ends",
+    "polls.interruptions._list_polls_to_resume": "when downtime or an outage ends",
     "polls.secret_ballots.list_poll_keys_without_secret": "once, at the start, and after an outage of PostgreSQL",
     "polls.secret_ballots.destroy_secrets_of_other_keys": "an operator has lost the secret key",
     "offices.nominations.purge_expired": "hourly, and the table holds only the nominations of open calls",
