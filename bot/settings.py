@@ -543,17 +543,19 @@ def _list_syntax_errors(file: Path) -> list[str]:
 def _read_toml_file(file: Path) -> tuple[dict[str, Any], list[str]]:
     """Return the file's values by variable name, and the error messages."""
     try:
-        document = tomllib.loads(file.read_text("utf-8-sig"))
+        settings = [*_flatten_table(tomllib.loads(file.read_text("utf-8-sig")))]
     except FileNotFoundError:
         return {}, []
     except tomllib.TOMLDecodeError as broken:
         return {}, [f"{file.name} is not valid TOML: {broken}."]
+    except RecursionError:
+        return {}, [f"{file.name} is nested too deeply. Write each setting as name = value, on one line."]
     except (OSError, UnicodeDecodeError):
         return {}, [f"{file.name} cannot be read. Give this user permission to read it, and save it as UTF-8 text."]
     values: dict[str, Any] = {}
     errors: list[str] = []
     fields = {field: name for name, field in FIELD_NAMES_BY_ENV_VARIABLE.items()}
-    for key, value in _flatten_table(document):
+    for key, value in settings:
         normalized = key.lower().replace(".", "_").replace("-", "_")
         name = (
             key.upper()

@@ -18,6 +18,9 @@ from typing import Final
 
 from storage.db.errors import StorageError, StorageErrorKind
 
+MAX_EXPORT_BYTES: Final = 8 * 2**30
+"""An import copies the file to the temporary directory before it can trust any of it."""
+_LIMIT: Final = f"{MAX_EXPORT_BYTES // 2**30} GiB"
 _SQLITE_MAGIC: Final = b"SQLite format 3\0"
 _APPLICATION_ID: Final = b"CnvX"
 _APPLICATION_ID_OFFSET: Final = 68
@@ -28,7 +31,17 @@ _TRAILER_BYTES: Final = len(_TRAILER_TAG) + 2 * _MAC_BYTES
 
 
 def sign_export(file: Path, transfer_key: str) -> None:
-    """Mark a finished database as an export, and append its trailer. No connection to it may be open."""
+    """Mark a finished database as an export, and append its trailer. No connection to it may be open.
+
+    Raises:
+        StorageError: An import would refuse it for its size.
+    """
+    if file.stat().st_size + _TRAILER_BYTES > MAX_EXPORT_BYTES:
+        raise StorageError(
+            StorageErrorKind.FOREIGN_DATABASE,
+            f"This group has more than {_LIMIT}, which is the limit for an export, so nothing was exported."
+            " To move a whole installation, use convenor copy-database.",
+        )
     with closing(sqlite3.connect(file, isolation_level=None)) as connection:
         connection.execute("PRAGMA journal_mode=DELETE")  # An export must be a single file.
         connection.execute(f"PRAGMA application_id={int.from_bytes(_APPLICATION_ID)}")
@@ -44,8 +57,14 @@ def require_export(file: Path) -> None:
 
     Raises:
         OSError: It cannot be read.
-        StorageError: It is something else.
+        StorageError: It is something else, or has more than `MAX_EXPORT_BYTES`.
     """
+    if not file.is_file() or file.stat().st_size > MAX_EXPORT_BYTES:
+        raise StorageError(
+            StorageErrorKind.FOREIGN_DATABASE,
+            f"An export is an ordinary file of at most {_LIMIT}, and this is not, so nothing was imported."
+            " Use the .db file that convenor export wrote.",
+        )
     with file.open("rb") as stream:
         header = stream.read(_APPLICATION_ID_OFFSET + len(_APPLICATION_ID))
     if not header.startswith(_SQLITE_MAGIC):
@@ -73,13 +92,11 @@ def copy_authenticated(file: Path, destination: Path, transfer_key: str) -> None
         StorageError: It is not an export, it was changed or damaged, or the key is wrong.
     """
     require_export(file)
-    shutil.copyfile(file, destination)
-    with destination.open("r+b") as stream:
-        size = stream.seek(max(destination.stat().st_size - _TRAILER_BYTES, 0))
+    with file.open("rb") as stream:  # The trailer comes first, so that a wrong file or key costs no copy.
+        size = stream.seek(max(file.stat().st_size - _TRAILER_BYTES, 0))
         tag = stream.read(len(_TRAILER_TAG))
         fingerprint = stream.read(_MAC_BYTES)
-        mac = stream.read()
-        stream.truncate(size)
+        mac = stream.read(_MAC_BYTES)
     is_signed = tag == _TRAILER_TAG
     if is_signed and not hmac.compare_digest(fingerprint, _derive_key(transfer_key, b"fingerprint")):
         raise StorageError(
@@ -87,6 +104,9 @@ def copy_authenticated(file: Path, destination: Path, transfer_key: str) -> None
             "The transfer key does not match this file, so nothing was imported. Use the key that the export"
             " printed, or export the group again.",
         )
+    if is_signed:
+        shutil.copyfile(file, destination)
+        os.truncate(destination, size)
     if not (is_signed and hmac.compare_digest(mac, _compute_mac(destination, transfer_key))):
         raise StorageError(
             StorageErrorKind.DAMAGED,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
+from contextlib import nullcontext
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -19,6 +20,9 @@ if TYPE_CHECKING:
 
 EXIT_FAILURE = 1
 EXIT_SIGNAL_BASE = 128
+MAX_TEXT_FILE_BYTES = 512 * 2**20
+"""The limit for an audit log or a script, which is read into memory."""
+_CHUNK_BYTES = 2**20
 
 
 class CliError(Exception):
@@ -101,10 +105,28 @@ def format_count(number: int, noun: str) -> str:
     return f"{number:,} {noun}{'' if number == 1 else 's'}"
 
 
-def read_text(file: str) -> str:
-    """Read a UTF-8 file, or standard input for "-". Raise CliError if that fails."""
+def read_text(file: str, expected: str) -> str:
+    """Read a UTF-8 file, or standard input for "-".
+
+    Args:
+        expected: What the file should be, for the advice in an error: "a conversation script".
+
+    Raises:
+        CliError: It cannot be read, is not UTF-8, or has more than `MAX_TEXT_FILE_BYTES`.
+    """
     try:
-        content = sys.stdin.buffer.read() if file == "-" else Path(file).read_bytes()
+        with nullcontext(sys.stdin.buffer) if file == "-" else Path(file).open("rb") as stream:
+            is_too_large = file != "-" and Path(file).stat().st_size > MAX_TEXT_FILE_BYTES
+            content = bytearray()
+            while not is_too_large and (chunk := stream.read(_CHUNK_BYTES)):  # A pipe or a device has no size.
+                content += chunk
+                is_too_large = len(content) > MAX_TEXT_FILE_BYTES
+        if is_too_large:
+            raise CliError(
+                f"{file} has more than {MAX_TEXT_FILE_BYTES // 2**20} MiB, which is the limit."
+                f" Check that it is {expected}.",
+                EXIT_USAGE,
+            )
         return content.decode("utf-8-sig")
     except UnicodeDecodeError as error:
         raise CliError(f"{file} is not UTF-8 text. Save it as UTF-8, then try again.") from error

@@ -12,6 +12,7 @@ from bot.app.process import write_output
 from bot.app.progress import show_progress
 from bot.app.subcommands.common import (
     EXIT_FAILURE,
+    MAX_TEXT_FILE_BYTES,
     CliError,
     find_secret_key,
     format_count,
@@ -22,6 +23,9 @@ from bot.app.subcommands.common import (
 
 if TYPE_CHECKING:
     from argparse import Namespace
+
+_MAX_KEY_LENGTH = 1000
+"""How much of standard input is read. A longer line is no transfer key, and may never end."""
 
 
 def run_export(options: Namespace) -> int:
@@ -85,13 +89,13 @@ def run_import(options: Namespace) -> int:
     settings = load_settings()
     key = options.key
     target = Database(get_database_url(options.database, settings))
-    if not file.is_file():
+    if not file.exists():
         raise CliError(f"There is no file at {file}. Check the path.")
     load_features()  # Plugins declare their tables when they are imported.
     try:
         export_file.require_export(file)
         if key is None:
-            key = getpass.getpass("Transfer key: ") if sys.stdin.isatty() else sys.stdin.readline()
+            key = getpass.getpass("Transfer key: ") if sys.stdin.isatty() else sys.stdin.readline(_MAX_KEY_LENGTH)
         if not key.strip():
             raise CliError("The import needs the transfer key that the export printed. Enter it, or use --key.")
         with show_progress("Importing", "rows") as on_progress:
@@ -144,13 +148,20 @@ def run_verify(options: Namespace) -> int:
     from bot.domain.audit_export import InvalidAuditFileError
     from bot.system import SystemClock
 
-    older = None if options.older is None else read_text(options.older)
+    expected = "the record.json from a group's page"
     try:
-        text = read_text(options.file)
+        older = None if options.older is None else read_text(options.older, expected)
+        text = read_text(options.file, expected)
         with show_progress("Verifying", "entries") as on_progress:
             result = verify.verify_audit_file(text, older, options.seen, SystemClock().now(), on_progress)
     except InvalidAuditFileError as error:
-        raise CliError(f"This file is not an audit log: {error}.", EXIT_USAGE) from error
+        raise CliError(f"This file is not an audit log: {error}. Use {expected}.", EXIT_USAGE) from error
+    except MemoryError:
+        raise CliError(
+            f"There is not enough memory to read this file, which may have up to {MAX_TEXT_FILE_BYTES // 2**20} MiB."
+            f" Check that it is {expected}, or use a computer with more memory.",
+            EXIT_USAGE,
+        ) from None
     except verify.IncompleteHashError as error:
         raise CliError(str(error), EXIT_USAGE) from error
     write_output(f"{result.text}\n")

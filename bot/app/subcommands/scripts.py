@@ -42,7 +42,7 @@ def run_script(options: Namespace) -> int:
 
     if options.file is None and sys.stdin.isatty():
         raise CliError("Name a script, or pipe one in. See: convenor play --help", EXIT_USAGE)
-    lines, errors = parse_script(read_text(options.file or "-"))
+    lines, errors = parse_script(read_text(options.file or "-", "a conversation script"))
     if errors:
         return print_errors(options, format_script_errors(errors), EXIT_USAGE)
     start = parse_time_option(options.start, "--start")

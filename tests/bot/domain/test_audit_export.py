@@ -142,7 +142,7 @@ def test_hostile_file_produces_a_one_line_error(case: str, tmp_path: Path, capsy
     assert main(["verify", str(path)]) in (1, 2)
     output = "".join(capsys.readouterr())
     assert output.count("\n") == 1
-    assert len(output) < 120
+    assert len(output) < 160
     assert output.strip().isprintable()
 
 
