@@ -3,8 +3,15 @@
 from __future__ import annotations
 
 from ipaddress import IPv6Address, ip_address, ip_network
+from typing import Final
 
 from starlette.requests import Request
+
+MIB: Final = 1024 * 1024
+MAX_BODY_BYTES: Final = MIB
+"""The proxy of deploy/Caddyfile has the same limit. A browser sends up to twelve bytes for one character."""
+MAX_FORM_INPUTS: Final = 5000
+"""The values in one submitted form. Each ticked box and each row of a list is one."""
 
 
 def get_body(request: Request) -> bytes:

@@ -20,7 +20,7 @@ from typing_extensions import override
 from adapters.common.errors import log_error_with_reference
 from adapters.common.http import get_path, get_query
 from adapters.web.http.client_limits import ClientLimitError
-from adapters.web.views.layout import PageLayout
+from adapters.web.views.layout import FORM_TOO_LARGE, PageLayout
 from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import find_timezone
 from bot.i18n import Text
@@ -93,6 +93,13 @@ def _render_limit_error(layout: PageLayout, locale: UserLocale) -> Response:
         locale, Text("There have been too many requests"), Text("Try again in a minute."), status=429
     )
     return with_retry_after(page, timedelta(minutes=1))
+
+
+def render_form_too_large(request: Request) -> Response:
+    """Render the refusal of a form that was not read. With its script, a page says the same without sending it."""
+    return PageLayout().render_message(
+        negotiate_locale(request.headers), Text("This form is too large"), FORM_TOO_LARGE, status=413
+    )
 
 
 def _render_error(layout: PageLayout, locale: UserLocale, error: Exception) -> Response:

@@ -34,7 +34,7 @@ class Frequency(StrEnum):
     YEARLY = "YEARLY"
 
 
-_MAX_INTERVALS: Final = {
+MAX_INTERVALS: Final = {
     Frequency.HOURLY: 720,
     Frequency.DAILY: 366,
     Frequency.WEEKLY: 104,
@@ -123,11 +123,11 @@ def validate_rule(rule: RRule) -> RRule:
     Raises:
         ParseError: The interval is out of range, or the rule would never occur or cannot be described.
     """
-    if not 1 <= rule.interval <= _MAX_INTERVALS[rule.freq]:
+    if not 1 <= rule.interval <= MAX_INTERVALS[rule.freq]:
         raise ParseError(
             Text(
                 "The repeat interval of this schedule must be a number from 1 to {maximum}.",
-                maximum=_MAX_INTERVALS[rule.freq],
+                maximum=MAX_INTERVALS[rule.freq],
             )
         )
     longest = max((monthrange(_LEAP_YEAR, month)[1] for month in rule.months), default=31)

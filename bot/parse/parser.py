@@ -49,7 +49,7 @@ from bot.parse.usage import make_excess_words_error, make_unbound_tokens_error
 from bot.parse.values import convert_arguments, normalize_line_breaks
 from bot.ports.store import T
 
-_MAX_BATCH_SIZE: Final = 20
+MAX_BATCH_SIZE: Final = 20
 """The number of entities that one line may change."""
 _INLINE_CODE: Final = re.compile(rf"^(\s*/?(?:{ROOT_COMMAND}\s+)?/?[a-z]*\s*)`([^`]+)`\s*$")
 """A line that was copied together with its backticks."""
@@ -300,7 +300,7 @@ def expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
         return prepared
     ids = prepared.raw_arguments[param.name].split(", ")
     is_complete = not (prepared.needs_form or prepared.errors or prepared.signature.command.read_only)
-    if not (is_complete and len(ids) <= _MAX_BATCH_SIZE and all(map(SHORT_ID_PATTERN.fullmatch, ids))):
+    if not (is_complete and len(ids) <= MAX_BATCH_SIZE and all(map(SHORT_ID_PATTERN.fullmatch, ids))):
         return prepared
     first, *others = (
         prepare_command(prepared.request, prepared.handler, {**prepared.raw_arguments, param.name: short_id})

@@ -10,7 +10,18 @@ from collections.abc import Iterator
 from bot.app.bootstrap import render_platform_manifest
 from bot.contracts.interactions import UserLocale
 from bot.framework.commands import Command, Permission
-from bot.framework.params import BoolParam, ChoiceParam
+from bot.framework.param_limits import find_max_items, get_max_length
+from bot.framework.params import (
+    BoolParam,
+    ChoiceParam,
+    CustomParam,
+    DurationParam,
+    IntParam,
+    ListParam,
+    LongTextParam,
+    ParamType,
+    TextParam,
+)
 from bot.framework.signature import Param, get_signature
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.settings import Settings
@@ -31,6 +42,7 @@ This page lists every command. Most commands are also available as buttons.
   `/poll "Adopt the draft?" friday votes:secret`. See [more examples](typing.md).
 - For help with one command, enter its name after `/help`, as in `/help poll`.
 - Coordinators can use every command that facilitators can use.
+- Each value's limit stands beside it. [Limits](limits.md) lists the others.
 """
 PERMISSION_LABELS = {
     Permission.ANYONE: "anyone",
@@ -123,7 +135,26 @@ def _describe_command(command: type[Command]) -> Iterator[str]:
 def _describe_value(param: Param) -> str:
     if isinstance(param.type, ChoiceParam):
         return "; ".join(f"`{choice.value}`" for choice in param.type.choices)
-    return "`yes`; `no`" if isinstance(param.type, BoolParam) else param.syntax.value
+    if isinstance(param.type, BoolParam):
+        return "`yes`; `no`"
+    return ", ".join(filter(None, (param.syntax.value, _describe_limit(param.type))))
+
+
+def _describe_limit(kind: ParamType) -> str:
+    """Describe a parameter's own limit, or return "" for one date, person or entity, which all have the same."""
+    match kind:
+        case TextParam() | LongTextParam() | CustomParam():
+            return f"up to {kind.max_length:,} characters"
+        case ListParam():
+            return f"up to {kind.max_items:,} of {kind.max_length:,} characters each"
+        case IntParam():
+            return f"{kind.min_value:,} to {kind.max_value:,}"
+        case DurationParam():
+            return f"{kind.min_value:,} to {kind.max_value:,} minutes"
+        case _ if max_items := find_max_items(kind):
+            return f"up to {max_items:,}, with {get_max_length(kind):,} characters in all"
+        case _:
+            return ""
 
 
 if __name__ == "__main__":

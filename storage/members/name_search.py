@@ -23,6 +23,9 @@ from storage.groups.tables import (
     select_name_in_group,
 )
 
+_MAX_PATTERN_LENGTH = 1000
+"""Longer than any first name. SQLite refuses a pattern of more than 50,000 bytes."""
+
 
 def list_matching_people(
     session: Session,
@@ -47,7 +50,7 @@ def list_matching_people(
         return find(col(Membership.number) == int(number))
     name = normalize_name(text.removeprefix("@"))
     matches = find(col(Participant.normalized_name) == name)
-    if not matches and name.isalpha():
+    if not matches and name.isalpha() and len(name) <= _MAX_PATTERN_LENGTH:
         return find(col(Participant.normalized_name).like(f"{name} %"))
     return matches
 

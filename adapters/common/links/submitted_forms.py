@@ -9,7 +9,7 @@ from typing import Final
 
 from fastapi import Request
 
-from adapters.common.http import get_body
+from adapters.common.http import MAX_FORM_INPUTS, get_body
 from adapters.common.links.claims import (
     PageClaims,
     SessionClaims,
@@ -17,7 +17,6 @@ from adapters.common.links.claims import (
 from adapters.common.links.signing import BadSignatureError
 from bot.frozen import frozen
 
-_MAX_FIELDS: Final = 200
 _INVALID_ENCODING: Final = re.compile(rb"%(?![0-9A-Fa-f]{2})|[\x00- ]")
 """Malformed escapes and raw control characters, which browsers never send in a form."""
 
@@ -83,7 +82,7 @@ def parse_form_fields(http_request: Request) -> tuple[tuple[str, str], ...]:
 
 def split_form_fields(http_request: Request) -> list[tuple[bytes, bytes]]:
     """Split a form into its undecoded names and values. Raise BadSignatureError as `parse_form_fields` does."""
-    pieces = get_body(http_request).split(b"&", _MAX_FIELDS)
-    if len(pieces) > _MAX_FIELDS or not is_same_origin(http_request.headers):
+    pieces = get_body(http_request).split(b"&", MAX_FORM_INPUTS)
+    if len(pieces) > MAX_FORM_INPUTS or not is_same_origin(http_request.headers):
         raise BadSignatureError
     return [piece.partition(b"=")[::2] for piece in pieces]

@@ -17,10 +17,10 @@ from starlette.exceptions import HTTPException
 from starlette.routing import compile_path
 from typing_extensions import override
 
-from adapters.common.http import get_path
+from adapters.common.http import MAX_BODY_BYTES, get_path
 from adapters.web.api.bodies import make_body_model
 from adapters.web.api.operations import ACCOUNT_PREFIX, API_PREFIX, Operation, list_operations
-from adapters.web.api.service import ApiService, make_json_response
+from adapters.web.api.service import MAX_REQUESTS_PER_MINUTE, ApiService, make_json_response
 from adapters.web.http.problems import (
     PROBLEM_CONTENT_TYPE,
     ApiError,
@@ -35,11 +35,14 @@ from bot.domain.schemas import CursorPage, RequestBody, WebhookEvent
 from bot.framework.registry import Registry
 from bot.framework.resources import Mutation, Query, WebhookEventType
 from bot.framework.signature import get_signature
+from bot.untrusted_json import MAX_JSON_DEPTH, JsonTooDeepError, parse_json
 
 _Endpoint = Callable[..., Coroutine[Any, Any, Response]]
 _DESCRIPTION: Final = (
     "Read and change your working groups. An API token acts as its owner. Without one, you can read what the"
     " public can read. [The API guide](/help/reference/api) explains tokens, errors, lists and webhooks."
+    f" A body has at most {MAX_BODY_BYTES:,} bytes and {MAX_JSON_DEPTH} levels of nesting, and you can send"
+    f" {MAX_REQUESTS_PER_MINUTE} requests a minute. [Other limits](/help/reference/limits) apply as in a chat."
 )
 _Group = Annotated[str, Path(pattern=f"^{GROUP_PATTERN}$", description="The group's `address`.")]
 _Id = Annotated[str, Path(pattern=r"^[A-Za-z0-9.-]{1,40}$", description="The item's `id`.")]
@@ -71,15 +74,27 @@ class _ApiRoute(APIRoute):
         async def handle(request: Request) -> Response:
             try:
                 request.state.caller = await _get_service(request).authenticate(request)
-                media_type = request.headers.get("content-type", "").partition(";")[0].strip().lower()
-                if request.method == "POST" and media_type != "application/json" and await request.body():
-                    detail = "Send the body as JSON, with “Content-Type: application/json”."
-                    raise ApiError(ProblemCode.UNSUPPORTED_MEDIA_TYPE, detail)
+                if request.method == "POST" and (body := await request.body()):
+                    _require_json(request.headers.get("content-type", ""), body)
                 return await handler(request)
             except Exception as error:  # noqa: BLE001 - it is logged, and must end only this request
                 return convert_error(error).to_response()
 
         return handle
+
+
+def _require_json(content_type: str, body: bytes) -> None:
+    """Raise ApiError for a body that FastAPI would refuse without saying why."""
+    if content_type.partition(";")[0].strip().lower() != "application/json":
+        detail = "Send the body as JSON, with “Content-Type: application/json”."
+        raise ApiError(ProblemCode.UNSUPPORTED_MEDIA_TYPE, detail)
+    try:
+        parse_json(body)
+    except JsonTooDeepError as error:
+        detail = f"The body was not read, because {error}. Send only the fields that the schema describes."
+        raise ApiError(ProblemCode.BAD_REQUEST, detail) from None
+    except ValueError:
+        raise ApiError(ProblemCode.BAD_REQUEST, "The body is not valid JSON.") from None
 
 
 def _get_service(request: Request) -> ApiService[Any]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping
 from datetime import datetime
-from typing import Annotated, Any, ClassVar, Final, Literal, assert_never
+from typing import Annotated, Any, ClassVar, Literal, assert_never
 
 from pydantic import (
     Field,
@@ -18,8 +18,10 @@ from pydantic import (
 from typing_extensions import override
 
 from bot.contracts.arguments import join_list
+from bot.dates.results import MAX_PHRASE_LENGTH
 from bot.dates.series_phrase import join_series_phrase
 from bot.domain.schemas import RequestBody, RequestDay, RequestPersonId, RequestTime, Schema, format_time_argument
+from bot.framework.param_limits import MAX_REFERENCE_LENGTH, get_max_length
 from bot.framework.params import (
     CLEARED,
     BoolParam,
@@ -38,12 +40,13 @@ from bot.framework.params import (
 from bot.framework.signature import SKIP_CONFIRMATION_PARAM, CommandSignature, Param
 from bot.rendering.role_labels import capitalize_first
 
-_MAX_ITEMS: Final = 100
 _Rule = Annotated[
     str,
-    Field(max_length=100, pattern=r"^FREQ=[A-Za-z0-9=;,/_+-]+$", examples=["FREQ=WEEKLY;BYDAY=TU;BYHOUR=14"]),
+    Field(
+        max_length=MAX_PHRASE_LENGTH, pattern=r"^FREQ=[A-Za-z0-9=;,/_+-]+$", examples=["FREQ=WEEKLY;BYDAY=TU;BYHOUR=14"]
+    ),
 ]
-_Name = Annotated[str, Field(min_length=1, max_length=200, pattern=r"^[^|]*$", examples=["string"])]
+_Name = Annotated[str, Field(min_length=1, max_length=MAX_REFERENCE_LENGTH, pattern=r"^[^|]*$", examples=["string"])]
 
 
 class RecurringSchedule(Schema):
@@ -63,8 +66,9 @@ def _make_union(annotation: Any, expected: str) -> Any:
     def validate(value: object, handler: ValidatorFunctionWrapHandler) -> object:
         try:
             return handler(value)
-        except ValidationError:
-            raise ValueError(f"use {expected}") from None
+        except ValidationError as error:
+            exceeded = (problem["msg"] for problem in error.errors() if problem["type"].endswith("too_long"))
+            raise ValueError(next(exceeded, f"use {expected}")) from None
 
     return Annotated[annotation, WrapValidator(validate)]
 
@@ -123,6 +127,8 @@ def _make_field(param: Param, id_prefixes: Mapping[str, str]) -> tuple[Any, Any]
         description += " In minutes."
     elif param.syntax is ValueSyntax.PEOPLE:
         description += " A person is given by id or by name."
+    if isinstance(param.type, PersonParam) and param.type.multiple:
+        description += f" Joined by “ | ”, the names have at most {get_max_length(param.type):,} characters."
     if param.type.is_clearable:
         description += " Null removes it."
     if param.required:
@@ -161,7 +167,9 @@ def _get_annotation(param: Param, id_prefixes: Mapping[str, str]) -> Any:
         case DateTimeParam():
             return RequestTime
         case EntityParam(syntax=ValueSyntax.PEOPLE):
-            return _make_union(_make_list(RequestPersonId) | _Name, "a list of ids of people, or a name")
+            return _make_union(
+                _make_list(RequestPersonId, kind.max_items) | _Name, "a list of ids of people, or a name"
+            )
         case PersonParam():
             item = _make_union(RequestPersonId | _Name, "the id or the name of a person")
         case EntityParam() if prefix := id_prefixes[kind.kind]:
@@ -170,7 +178,7 @@ def _get_annotation(param: Param, id_prefixes: Mapping[str, str]) -> Any:
             item = _Name
         case _:
             assert_never(kind)
-    return _make_list(item) if kind.multiple else item
+    return _make_list(item, kind.max_items) if kind.multiple else item
 
 
 def _get_text_pattern(param: Param) -> str:
@@ -180,7 +188,7 @@ def _get_text_pattern(param: Param) -> str:
     return pattern if param.required else f"{pattern}|"
 
 
-def _make_list(item: Any, max_items: int = _MAX_ITEMS) -> Any:
+def _make_list(item: Any, max_items: int) -> Any:
     return Annotated[list[item], Field(min_length=1, max_length=max_items)]
 
 

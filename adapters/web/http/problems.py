@@ -101,10 +101,11 @@ class ApiError(Exception):
         self.headers = {"Cache-Control": "no-store", **(headers or {})}
 
     @classmethod
-    def from_status(cls, status: int) -> ApiError:
-        """Make the error for an HTTP status that needs no further explanation."""
+    def from_http_error(cls, error: HTTPException) -> ApiError:
+        """Convert an error of the HTTP layer. Unless it has its own explanation, it gets that of its status."""
+        status = HTTPStatus(error.status_code)
         code = next(code for code, known in STATUS_BY_CODE.items() if known == status)
-        return cls(code, f"{HTTPStatus(status).description}.")
+        return cls(code, f"{status.description}." if error.detail == status.phrase else error.detail, (), error.headers)
 
     def to_response(self) -> Response:
         """Render the problem document."""
@@ -124,7 +125,7 @@ def convert_error(error: Exception) -> ApiError:
         case RequestValidationError():
             return _convert_validation_error(error)
         case HTTPException():
-            return ApiError.from_status(error.status_code)
+            return ApiError.from_http_error(error)
         case UnavailableError():
             log.error("store unavailable: %s", error, extra={"action": "store_unavailable"})
             detail = "Convenor cannot connect to its database. Please try again shortly."
@@ -136,8 +137,6 @@ def convert_error(error: Exception) -> ApiError:
 
 def _convert_validation_error(error: RequestValidationError) -> ApiError:
     problems = error.errors()
-    if any(problem["type"] == "json_invalid" for problem in problems):
-        return ApiError(ProblemCode.BAD_REQUEST, "The body is not valid JSON.")
     if any(problem["loc"][0] == "path" for problem in problems):
         return make_not_found_error()
     errors = (

@@ -27,6 +27,7 @@ def customize_send_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
                 Text("Or a public group"),
                 hint=field.hint,
                 value="" if chosen else field.value,
+                max_length=field.max_length,
                 error=field.error,
             )
         elif field.name == "due" and not field.value:

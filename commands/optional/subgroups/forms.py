@@ -13,6 +13,4 @@ from commands.common.context import Context
 
 def customize_application_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
     """Make the parent group a text field, because public groups are not offered in a menu."""
-    return form.map_fields(
-        lambda field: replace(field, field_type=FieldType.TEXT, max_length=200) if field.name == "parent" else field
-    )
+    return form.map_fields(lambda field: replace(field, field_type=FieldType.TEXT) if field.name == "parent" else field)

@@ -16,7 +16,7 @@ from bot.i18n.input_words import compile_localized_pattern
 from bot.ids import ParticipantNumber
 from bot.parse.matchers import NAME_SEPARATOR_PATTERN
 from bot.parse.name_lists import NameList, is_full_name, quote_guest, read_name_list, unquote
-from bot.parse.values import MAX_NAME_LIST_LENGTH, ArgumentConversionError
+from bot.parse.values import ArgumentConversionError
 from bot.rendering.truncation import truncate_text
 from commands.common.context import Context
 from commands.polls.selectors.shown_ticks import ShownTicks, find_ticks
@@ -45,7 +45,6 @@ def fill_attendees(
     field = form.find_field(name)
     if field is None:
         return form
-    form = form.update_field(name, max_length=MAX_NAME_LIST_LENGTH)
     try:
         typed = read_name_list(ctx, field.value)
         guests = read_name_list(ctx, form.get_value(GUESTS_FIELD), lists_guests=True)

@@ -18,6 +18,7 @@ from bot.framework.resources import list_after_cursor, make_action
 from bot.i18n import Code, Text
 from commands.common.context import Context
 from commands.polls import permissions, schemas
+from commands.polls.commands.params import MAX_REASON_LENGTH, MAX_TEXT_DIGEST_LENGTH
 from commands.polls.commands.viewing import ShowPoll
 from commands.polls.domain.ballots import list_choices
 from commands.polls.domain.details import CallerVote, PollDetails
@@ -115,9 +116,9 @@ class VoteRequest(RequestBody):
 
     ballot: schemas.Ballot | None
     """Of the type that the poll's `ballot_paper` names, with the keys of its choices. Null withdraws the vote."""
-    reason: Annotated[str, Field(max_length=4000)] | None = None
+    reason: Annotated[str, Field(max_length=MAX_REASON_LENGTH)] | None = None
     """An empty text removes the reason. Null keeps it, unless the ballot changes."""
-    version: Annotated[str, Field(max_length=100)] | None = None
+    version: Annotated[str, Field(max_length=MAX_TEXT_DIGEST_LENGTH)] | None = None
     """The `version` of the poll that the voter read. If its text has changed since, the vote is refused."""
     voter: RequestPersonId | None = None
     """For a facilitator, the id of the member who voted by phone or email."""

@@ -18,7 +18,7 @@ from bot.parse.resolver import resolve_person
 from commands.common.context import Context
 from commands.common.lookups import non_member_error
 from commands.reminders import views
-from commands.reminders.commands import AUDIENCE_KEYWORDS, AudienceKeyword
+from commands.reminders.commands import AUDIENCE_KEYWORDS, MAX_NAMED_MEMBERS, AudienceKeyword
 from commands.reminders.domain import AUTHOR, WHOLE_GROUP, Audience
 from storage.db.normalize import normalize_name
 from storage.groups import groups
@@ -28,7 +28,6 @@ from storage.reminders import AudienceKind, Reminder
 from storage.rotation import rotations, turns
 from storage.session import UnitOfWork
 
-MAX_NAMED_MEMBERS = 20
 _MAX_SUGGESTED_MEMBERS = 25
 _CHANNEL_ALERTS = {"@here": ChannelAlert.HERE, "@channel": ChannelAlert.CHANNEL, "@everyone": ChannelAlert.CHANNEL}
 

@@ -13,11 +13,11 @@ import httpx
 import pytest
 from fastapi import APIRouter, Request, Response
 
-from adapters.common.http import get_client_ip, get_client_network
+from adapters.common.http import MAX_BODY_BYTES, MAX_FORM_INPUTS, get_client_ip, get_client_network
 from adapters.common.rate_limits import MAX_QUEUED_EMAILS, EmailThrottle
 from adapters.web.http.client_limits import MAX_CONCURRENT_REQUESTS_PER_CLIENT, ClientLimiter, ClientLimitError
 from adapters.web.http.health import create_metrics_router
-from adapters.web.http.middleware import LARGE_BODY_THRESHOLD_BYTES, MAX_BODY_BYTES
+from adapters.web.http.middleware import LARGE_BODY_THRESHOLD_BYTES
 from adapters.web.http.server import HttpServer
 from bot.app.http import create_http_app
 from bot.settings import Settings
@@ -314,9 +314,11 @@ async def test_form_with_too_many_or_malformed_fields_is_refused(site: Site) -> 
     visitor = site.make_client()
     _, form_data = (await visitor.get("/in")).get_submission("Email me a link", mail="a@example.org")
     assert (await visitor.post("/in", {**form_data, **{f"a{number}": "é &=+%" for number in range(150)}})).status == 200
-    assert (
-        await visitor.post("/in", {**form_data, **{f"a{number}": "" for number in range(200)}}, expect="refusal")
-    ).status == 403
+    surplus = {f"a{number}": "" for number in range(MAX_FORM_INPUTS - len(form_data))}
+    assert (await visitor.post("/in", form_data | surplus)).status == 200
+    page = await visitor.post("/in", form_data | surplus | {"b": ""}, expect="refusal")
+    assert page.status == 413
+    assert "5,000 entries" in page.visible_text
     for malformed in (b"%", b"%zz", b"once=%ff", b"a\n=b", b"\x00", b""):
         async with visitor.http.post(f"{site.url}/in", data=malformed) as response:
             assert response.status == 403, malformed

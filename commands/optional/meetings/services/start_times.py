@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta
-from typing import Final
 
 from bot.addresses import ChannelRef
 from bot.contracts.interactions import Reply
@@ -19,12 +18,10 @@ from bot.i18n.catalog import translate_text
 from bot.parse.schedule import ParsedSchedule
 from bot.parse.urls import format_invalid_url, is_http_url
 from commands.common.context import Context
-from commands.optional.meetings.commands import ScheduleMeeting
+from commands.optional.meetings.commands import MAX_TIME_OPTIONS, ScheduleMeeting
 from commands.polls.services.opening.meeting_polls import open_availability_poll
 from storage.optional.meetings.meetings import SchedulingPoll
 
-MAX_TIME_OPTIONS: Final = 25
-"""The number of times that a scheduling poll can offer."""
 DEFAULT_SCHEDULING_QUESTION = Text("When should we meet?")
 
 

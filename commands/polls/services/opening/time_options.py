@@ -27,7 +27,7 @@ from commands.polls.domain.time_slots import (
 )
 
 _ALL_DAY_THRESHOLD = timedelta(hours=22)
-_MAX_DAY_SPAN = timedelta(days=90)
+MAX_DAY_SPAN = timedelta(days=90)
 """A longer span is probably reversed: "7 july to 5 july" would end in the following year."""
 
 
@@ -61,7 +61,7 @@ def parse_time_options(
                 "“{input}” must end after it starts. An option can last up to 24 hours, or up to {maximum}"
                 " days if you leave out the times.",
                 input=raw,
-                maximum=_MAX_DAY_SPAN.days,
+                maximum=MAX_DAY_SPAN.days,
             )
         else:
             slots.add(slot)
@@ -141,7 +141,7 @@ def _parse_time_option(ctx: Context, raw: str, now: datetime) -> str:
 
 def _join_span(first: str, last: str) -> str:
     """Join two days or two times, in stored form, into one time slot, or raise `_InvalidSpanError`."""
-    limit = _MAX_DAY_SPAN if is_all_day_slot(first) else timedelta(days=1)
+    limit = MAX_DAY_SPAN if is_all_day_slot(first) else timedelta(days=1)
     length = parse_time_slot_option(last) - parse_time_slot_option(first)
     if is_all_day_slot(first) != is_all_day_slot(last) or not timedelta() < length <= limit:
         raise _InvalidSpanError

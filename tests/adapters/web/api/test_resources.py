@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from adapters.web.http.middleware import MAX_BODY_BYTES
+from adapters.common.http import MAX_BODY_BYTES
 from bot.contracts.auth import AuthLevel
 from bot.domain.schemas import PAGE_SIZE
 from bot.framework.permissions import get_min_auth
