@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
 from functools import partial
 from typing import Final
 
@@ -183,9 +182,7 @@ def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
         times_label=ctx.localize(last) if parts else None,
         summary=ctx.localize(last if view.is_empty else view.format_summary()),
         sections=_add_part_actions(ctx, meeting, sections) if has_part_buttons else sections,
-        text=format_plain_text(
-            view.format_full_text(), replace(ctx.group.locale, now=ctx.now) if meeting.approved_at else ctx.locale
-        ),
+        text=format_plain_text(view.format_full_text(), details.get_copy_locale(ctx, meeting)),
     )
     buttons = [*details.list_correction_buttons(ctx, view)]
     added = [AgendaEntry(cards.format_item_title(item), item) for item in view.agenda_items if item.author_number]

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow, Paragraph, Quote
-from bot.contracts.interactions import Reply
+from bot.contracts.interactions import Reply, UserLocale
 from bot.framework.calls import button_for
 from bot.i18n import Bold, Text
 from bot.rendering.phrases import join_lines
@@ -46,7 +46,8 @@ def _render_meeting(ctx: Context, meeting: Meeting, section: MinutesFormat | Non
     if meeting.state == MeetingStatus.ENDED:
         minutes = compile_visible_minutes(ctx, meeting)
         if section is MinutesFormat.TEXT:
-            return Reply((Quote(minutes.format_full_text(), is_copyable=True),), modal_title=MODAL_TITLE)
+            text = Quote(minutes.format_full_text(), is_copyable=True)
+            return Reply((text,), locale=get_copy_locale(ctx, meeting), modal_title=MODAL_TITLE)
         edit_buttons = list_correction_buttons(ctx, minutes)
         return Reply(minutes.render_details(is_member=is_member, edit_buttons=edit_buttons), modal_title=MODAL_TITLE)
     if meeting.state == MeetingStatus.CANCELLED:
@@ -81,6 +82,11 @@ def _render_meeting(ctx: Context, meeting: Meeting, section: MinutesFormat | Non
         can_reuse=bool(agenda.list_reusable_titles(tx, meeting)),
     )
     return Reply(blocks, modal_title=MODAL_TITLE)
+
+
+def get_copy_locale(ctx: Context, meeting: Meeting) -> UserLocale:
+    """Return the language and zone in which minutes are copied. Approved ones were hashed in the group's."""
+    return replace(ctx.group.locale, now=ctx.now) if meeting.approved_at else ctx.locale
 
 
 def list_correction_buttons(ctx: Context, minutes: MinutesView) -> Sequence[Button]:

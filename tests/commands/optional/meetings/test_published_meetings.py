@@ -88,6 +88,9 @@ async def test_gnso_council_minutes_are_approved_after_two_weeks(world: World) -
     assert "clerk · 2027-01-07" in approved
     (entry,) = await list_audit_facts(world, "meeting.minutes_approved")
     assert entry["sha256"] == audit_chain.hash_entry(approved)
+    await clerk.send("/settings zone:Asia/Tokyo language:fr")
+    assert (await clerk.send("/meeting show M-1 section:text")).text == approved
+    await clerk.send("/settings language:en")
     await world.get_actor("newcomer").send("/join government")
     await chair.send('/action edit A-1 due:"9 january"')
     await world.advance(days=60)
