@@ -40,6 +40,8 @@ class Restoration:
     """Later entries of these kinds do not build on the change, even if they have its subject. Add to it on entry."""
     announced_keys: set[str] = field(default_factory=set)
     """The entities for which a feature itself tells those who had heard of the change."""
+    headlines: dict[str, str] = field(default_factory=dict)
+    """By an entity's key, the headline for those who had heard of it, if its title does not tell it from others."""
     remarks: list[Part] = field(default_factory=list)
     """What the reply should add."""
     undo_seq: int = 0
@@ -128,7 +130,8 @@ def restore_change(ctx: Context, key: str, alternatives: Sequence[Button] = ()) 
         for subject, person_ids in informed[group_ctx.group.id]:
             entry = next((entry for entry in entries[group_ctx.group.id] if entry.subject == subject.short_id), None)
             if entry and subject.entity.key not in restoration.announced_keys:
-                change_notices.add_undone_notice(group_ctx, entry.seq, subject.title, person_ids)
+                headline = restoration.headlines.get(subject.entity.key, "")
+                change_notices.add_undone_notice(group_ctx, entry.seq, subject.title, person_ids, headline)
     return restoration.remarks
 
 

@@ -197,9 +197,11 @@ def retract_change_notice(session: Session, group_id: int, seq: int, now: dateti
     planner_jobs.schedule_bulk_notification_planning(session, notified, now)
 
 
-def add_undone_notice(ctx: _CommandContext, seq: int, title: str, person_ids: Iterable[PersonId]) -> None:
+def add_undone_notice(
+    ctx: _CommandContext, seq: int, title: str, person_ids: Iterable[PersonId], headline: str
+) -> None:
     """Tell people at once that the change in the audit entry `seq` is undone. They had no notice of it."""
-    add_change_notice(ctx, seq, title, person_ids, speed=Speed.AT_ONCE)
+    add_change_notice(ctx, seq, title, person_ids, headline=headline, speed=Speed.AT_ONCE)
     is_about = col(ChangeNotice.entity_key) == make_notice_key(ctx.group.id, seq)
     ctx.tx.exec(update(ChangeNotice).where(is_about).values(is_undone=True))
 

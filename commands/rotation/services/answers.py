@@ -7,6 +7,7 @@ from typing import Final
 from bot.domain.delivery_log import Speed
 from bot.errors import CommandError
 from bot.i18n import Code, Text
+from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
 from commands.rotation import permissions
 from commands.rotation.domain import confirmation
@@ -14,6 +15,7 @@ from commands.rotation.domain.confirmation import TurnOfferKind
 from commands.rotation.selectors.entities import get_pool_member
 from commands.rotation.selectors.plans import load_state
 from commands.rotation.services import planning
+from commands.rotation.views import labels
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.audit_kinds import TurnAudit
@@ -130,7 +132,10 @@ def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> 
         if kind is TurnOfferKind.SWAP:
             assert turn.swap_requester_number is not None
             requester = notifications.list_person_ids_for_participants(tx, turn.group_id, [turn.swap_requester_number])
-            change_notices.add_change_notice(ctx, audit_seq, turn.rotation.role, requester, speed=Speed.AT_ONCE)
+            headline = serialize_text(labels.format_which_turn(turn))
+            change_notices.add_change_notice(
+                ctx, audit_seq, turn.rotation.role, requester, headline=headline, speed=Speed.AT_ONCE
+            )
             turns.cancel_swap_requests(tx, turn.id)
         elif holder and turn.state == TurnStatus.RUNNING:
             _step_down(ctx, turn, holder)

@@ -10,11 +10,13 @@ from bot.addresses import AccountRef
 from bot.errors import CommandError
 from bot.framework.events import UndoableChangeMade
 from bot.i18n import Text
+from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
 from commands.common.undoing import Restoration, restore_change
 from commands.rotation.domain.roster import Roster, make_roster
 from commands.rotation.selectors import plans
 from commands.rotation.services import planning, platform_role
+from commands.rotation.views import labels
 from storage.db.normalize import normalize_name
 from storage.engine import saved_changes
 from storage.engine.saved_changes import SavedChange
@@ -69,7 +71,9 @@ def around_undo(ctx: Context, restoration: Restoration) -> Iterator[None]:
         if change.entries:
             rotations.schedule_replanning(ctx.tx, group_id, ctx.now)
         return
-    before = make_roster(turns.list_unfinished(ctx.tx, group_id))
+    unfinished = turns.list_unfinished(ctx.tx, group_id)
+    restoration.headlines |= {turn.key: serialize_text(labels.format_which_turn(turn)) for turn in unfinished}
+    before = make_roster(unfinished)
     yield
     active = rotations.list_active(ctx.tx, group_id)
     for rotation in active:

@@ -320,3 +320,8 @@ def make_opt_out_button(rotation: Rotation, *, rejoin: bool) -> Button:
 def make_create_button(group_id: int) -> Button:
     """Build the button that opens the form for a new rotation."""
     return button_for(Text("Set up rotation"), CreateRotation, group_id)
+
+
+def format_which_turn(turn: Turn) -> Text:
+    """Name the turn of a change notice, whose title is only the role."""
+    return Text("This concerns the turn from {day}.", day=ShortDay(turn.starts_at))

@@ -232,7 +232,7 @@ def make_change_notice_item(notice: ChangeNotice, event_label: Text, *, has_page
     if kind == GroupAudit.SETTING_CHANGED:  # No other setting has a notice.
         event_label = Text("Holidays changed")
         lines = []
-    if notice.headline and not notice.is_undone:
+    if notice.headline and (not notice.is_undone or kind.startswith("turn.")):  # A turn's only says which it is.
         (paragraph,) = deserialize_reply(notice.headline).blocks
         assert isinstance(paragraph, Paragraph)
         lines.append(paragraph.text)
