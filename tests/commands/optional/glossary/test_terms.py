@@ -26,7 +26,7 @@ async def test_glossary_terms_appear_in_help_and_can_be_edited_and_removed(world
     assert [field.value for field in form.fields] == ["SOI", "statement of interest", ""]
     await cleo.send('/glossary edit PDP "Else"', expect="refusal")
     await cleo.send("/glossary remove PDP", expect="refusal")
-    await ana.send('/glossary edit pdp "How policy is made"')
+    assert "PDP: How policy is made" in (await ana.send('/glossary edit pdp "How policy is made"')).text
     assert "Definition added by ana" in (await cleo.send("/help pdp")).text
     await ana.click("Undo")
     await ben.send("/glossary remove PDP")
