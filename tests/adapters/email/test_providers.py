@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator
 from datetime import timedelta
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -16,7 +17,7 @@ from tests.adapters.email.test_replies import ask_kaja, show_poll
 from tests.support.harness import TIMEOUT_SECONDS
 from tests.support.scenarios.invitations import KAJA, collect_emails
 from tests.support.scenarios.web_members import AMINA_EMAIL, add_web_member, create_web_group
-from tests.support.web.site import Site, get_email_link, get_email_text
+from tests.support.web.site import Site, get_email_link, get_email_text, open_site
 
 NOT_COUNTED = "Your reply was not counted"
 
@@ -161,6 +162,27 @@ async def test_sign_in_link_outlives_a_short_outage(site: Site, outage: timedelt
     for link in links:
         await client.click("Continue", await client.get(link))
     assert ((await client.get("/inbox")).status == 200) is arrives
+
+
+async def test_waiting_sign_in_link_outlives_a_restart_and_is_sent_once(pooled_database_url: str) -> None:
+    async with open_site(pooled_database_url) as site:
+        await create_web_group(site)
+        await add_web_member(site)
+        client = site.make_client()
+        site.mail_server.is_down = True
+        await client.click("Email me a link", await client.get("/in"), mail=AMINA_EMAIL)
+        await site.run_pending()
+        later = site.world.now + timedelta(minutes=5)
+
+    for count in (1, 0):
+        async with open_site(pooled_database_url, start=later) as site:
+            await site.run_pending()
+            links = [get_email_link(email) for email in site.mail_server.take_emails() if "sign-in" in email["Subject"]]
+            assert len(links) == count
+            client = site.make_client()
+            for link in links:
+                await client.click("Continue", await client.get(urlsplit(link).path))
+                assert (await client.get("/inbox")).status == 200
 
 
 @pytest.mark.slow
