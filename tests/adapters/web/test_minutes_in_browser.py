@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import asyncio
 from datetime import timedelta
 
 import pytest
-from playwright.async_api import expect
+from playwright.async_api import Route, expect
 
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.browser import Browser, list_accessibility_violations, measure_overflow
@@ -165,3 +166,24 @@ async def test_everybody_follows_the_day_below_the_typed_list(site: Site, browse
         await page.locator("[type=date]").fill("2026-12-04")
         await page.get_by_role("button", name="Record decision").click()  # The form has yet to follow.
         await expect(page.locator("main")).to_contain_text("1 of 2 present")
+
+
+@pytest.mark.ci
+async def test_form_is_busy_while_it_waits_to_follow_a_new_day(site: Site, browser: Browser) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send("/member role Amina facilitator")
+    await site.world.advance(days=4)
+    async with open_journey(browser, amina, "/harmattan/ask/decision.record") as journey:
+        page = journey.page
+        await page.get_by_label("What was agreed?").fill("Rent the hall")
+        await page.get_by_label("Everybody").check()
+        held: asyncio.Queue[Route] = asyncio.Queue()
+        await page.route("**/do", held.put_nowait, times=1)
+        await page.locator("[type=date]").fill("2026-12-04")
+        refresh = await held.get()
+        await page.get_by_role("button", name="Record decision").click()
+
+        await expect(page.locator("form.generated")).to_have_attribute("aria-busy", "true")
+        await refresh.continue_()
+        await expect(page.locator("main")).to_contain_text("2 of 2 present")
