@@ -105,8 +105,15 @@ class FormField:
     """For meeting times, returns the number of voters for whom an instant is at night."""
     accepts_file: bool = False
     """For a table or list, whether a page can fill it from a file."""
+    is_follow_up: bool = False
+    """Whether the other values have only now raised this question, so that it is no mistake to lack an answer."""
     browser_url: str | None = None
     """The page on which a value can be edited that is too long for a chat's form."""
+
+    @property
+    def is_left_empty(self) -> bool:
+        """In a form that was submitted, whether its user has failed to fill it in."""
+        return self.required and not (self.value or self.is_follow_up)
 
 
 def list_param_names_of_field(field: str) -> tuple[str, ...]:

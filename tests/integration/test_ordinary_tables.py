@@ -48,6 +48,9 @@ def read_people(text: str, *answers: str) -> list[ListedPerson]:
                 "3,,\n4,,",
                 ",,member",
                 "Last updated 3 March 2027,,",
+                "Updated 2027-03-03,,",
+                "As of March 2027,,",
+                "Page 1 of 2,,",
                 "* appointed by the board,,",
                 "Note: observers, guests",
                 "Please send corrections to the office.,,",
@@ -73,7 +76,20 @@ def test_table_has_two_people(text: str) -> None:
     assert [(person.name, person.email, person.role) for person in read_people(text)] == TWO_PEOPLE
 
 
-@pytest.mark.parametrize("row", ["Total,jo@total.example,", "3M,,", "Reef Watch Inc.,,", "Fay,,", "\nFay,,member"])
+@pytest.mark.parametrize(
+    "row",
+    [
+        "Total,jo@total.example,",
+        "3M,,",
+        "Article 19,,",
+        "350 Africa,,",
+        "Group of 77,,",
+        "Vision 2030,,",
+        "Reef Watch Inc.,,",
+        "Fay,,",
+        "\nFay,,member",
+    ],
+)
 def test_entry_that_resembles_a_note_is_kept(row: str) -> None:
     assert len(read_people(TABLE + row)) == 3
 
@@ -211,6 +227,16 @@ async def test_task_below_an_empty_row_is_no_note(world: World) -> None:
     notes = ("Confidential", "Last updated 3 March", "Version of 2027", "All dates may change.", "Key: red is late")
     await import_tasks(world, "\n".join(("Task,Owner", "Book it,ben", ",", "Redraft section 4,", *notes)), 2)
     assert await world.read_db(list_tasks) == [("Book it", "ben", None), ("Redraft section 4", None, None)]
+
+
+async def test_list_that_is_pasted_again_marks_what_is_still_open(world: World) -> None:
+    ana, *_ = await create_group(world)
+    line = '/action import items:"Task,Owner | Book it,ben | Print it,ben | Fold it,{}"'
+    await ana.send(line.format("ben") + " confirmed:yes")
+    await ana.send("/action done A-2")
+    preview = (await ana.send(line.format("cleo"))).text
+    assert "Check the 1 marked row" in preview
+    assert "A-1 is the same" in preview
 
 
 async def test_column_done_has_ticks(world: World) -> None:

@@ -187,7 +187,7 @@ def _find_amendment(preview: Response) -> Button | None:
 def _list_errors(response: Response) -> tuple[FieldError, ...]:
     """List the errors of a dry run, including the required fields that were left empty."""
     fields = response.fields if isinstance(response, Form) else ()
-    empty = (field.name for field in fields if field.required and not field.value)
+    empty = (field.name for field in fields if field.is_left_empty)
     return response.field_errors + tuple(FieldError(name, Text("Please complete this field.")) for name in empty)
 
 
