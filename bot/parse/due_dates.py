@@ -48,4 +48,10 @@ def replace_next_meeting(
     starts_at = find_next_meeting_start(ctx, origin)
     if starts_at is None:
         raise invalid_argument_error(field, Text("No meeting is scheduled. Enter a date instead."))
-    return (to_local_date(starts_at, ctx.locale.timezone) if date_only else starts_at).isoformat()
+    if not date_only:
+        return starts_at.isoformat()
+    day = to_local_date(starts_at, ctx.locale.timezone)
+    if field == "due":  # It may become a day of the group's, on which the meeting must not be over already.
+        group_day = to_local_date(starts_at, ctx.group.timezone)
+        day = max(min(day, group_day), to_local_date(ctx.now, ctx.locale.timezone))
+    return day.isoformat()

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
+from datetime import datetime
 from functools import partial
 from typing import TypeVar
 
 from bot.blocks import Part
 from bot.contracts.interactions import Reply
+from bot.dates.timezones import to_local_date
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument_error
 from bot.framework.feature import passes_guard
 from bot.framework.permissions import can_use_command
@@ -241,6 +243,23 @@ def _keep_approved_attendance(
         lists=[each for poll in records if (each := remove_attendees(ctx, poll, change.removed))],
         notices=[views.render_shortened(records), views.render_frozen(meeting) if is_outdated else None],
     )
+
+
+def describe_other_days(ctx: Context, meeting: Meeting, former_start: datetime) -> list[Part]:
+    """Name the records that keep their day although their meeting has left it. Changing it is an edit of each."""
+    former_day, day = (to_local_date(start, ctx.group.timezone) for start in (former_start, meeting.starts_at))
+    linked = polls.list_agreed_in_meeting(ctx.tx, meeting.group_id, meeting.number) if day != former_day else []
+    records = [
+        poll
+        for poll in linked
+        if poll.state != PollStatus.CANCELLED and ctx.tx.get_one(agreements.Agreement, poll.id).agreed_on != day
+    ]
+    if not records:
+        return []
+    return [
+        views.render_other_day(records),
+        views.make_edit_buttons([poll for poll in records if _can_edit(ctx, poll)]),
+    ]
 
 
 def describe_unlisted(ctx: Context, meeting: Meeting) -> list[LazyText]:

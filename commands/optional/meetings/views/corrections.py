@@ -125,6 +125,17 @@ def render_final(records: Sequence[Poll]) -> StatusLine:
     return _warn(text)
 
 
+def render_other_day(records: Sequence[Poll]) -> Part:
+    """Say that records have not followed their meeting to another day."""
+    text = Plural(
+        "{records} still gives another day. Edit the record if that is wrong too.",
+        "{records} still give another day. Edit the records if that is wrong too.",
+        n=len(records),
+        records=_format_ids(records),
+    )
+    return _warn(text)
+
+
 def format_final_headline(records: Sequence[Poll]) -> Text:
     """Tell a facilitator of that. It names nobody, because a notice is not erased with a person."""
     return Text(

@@ -137,6 +137,7 @@ def render_receipt(
     if not was_previewed:
         doubtful = [item for item in plan.action_items if item.doubts]
         unseen = [
+            confirmations.render_removed_entries(plan.attendance),
             confirmations.render_refused_entries(plan.attendance),
             render_pasted_items(doubtful, now, is_complete=False) if doubtful else None,
             list_omissions(plan),
