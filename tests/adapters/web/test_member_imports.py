@@ -204,14 +204,15 @@ async def test_new_group_takes_its_stakeholder_groups_from_an_explained_column(s
 
 
 async def test_question_about_the_order_of_dates_is_no_error(site: Site) -> None:
+    people = "Name,Email,Term\nKaja Berg,kaja@example.org,04/03/2028"
+    hana = site.make_client()
+    fields = {"f-name": "Tea", "f-people": people, "f-own_name": "Hana", "f-own_mail": "hana@example.org"}
+    creating = await hana.click("Continue", await hana.get(make_create_first_group_url(site.platform.links)), **fields)
     await create_web_group(site)
     ana = await sign_in_as(site, "ana")
-    people = "Name,Email,Term\nKaja Berg,kaja@example.org,04/03/2028"
-    new_group = {"f-name": "Tea", "f-people": people, "f-own_name": "Hana", "f-own_mail": "hana@example.org"}
-    for client, url, fields in (
-        (ana, "/harmattan/ask/member.import", {"f-list": people}),
-        (site.make_client(), make_create_first_group_url(site.platform.links), new_group),
-    ):
-        asked = await client.click("Continue", await client.get(url), expect="any", **fields)
+    form = await ana.get("/harmattan/ask/member.import")
+    importing = await ana.click("Continue", form, expect="any", **{"f-list": people})
+
+    for asked in (creating, importing):
         assert "Column “Term”: day or month first?" in asked.visible_text
         assert not asked.dom.select(".error")
