@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.blocks import ButtonRow, Heading, Paragraph, StatusLine, Tone
+from bot.blocks import ButtonRow, Heading, Paragraph
 from bot.contracts.auth import EMAIL_CHANGE_REVERT_PERIOD
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for
@@ -32,12 +32,12 @@ def change_email(ctx: Context, command: ChangeEmail) -> Reply:
         return Reply.from_text(changed)
     notified = Text(
         "We are sending a notice to your previous address, with a link to reverse this change within {days}"
-        " days. Links in earlier emails will keep working until you sign out everywhere.",
+        " days. Links in earlier emails no longer work.",
         days=EMAIL_CHANGE_REVERT_PERIOD.days,
     )
     return Reply.from_parts(
         changed,
-        StatusLine(None, notified, Tone.WARNING),
+        notified,
         ButtonRow((button_for(SignOutEverywhere.title, SignOutEverywhere),)),
     )
 

@@ -40,8 +40,8 @@ def revoke_credentials(ctx: Context, account: AccountRef) -> int | None:
 def change_email(ctx: Context) -> bool:
     """Set the address that the caller has just confirmed, resume their emails, and return whether they had one.
 
-    The previous address gets a link that reverses the change. If there was none, the caller's other
-    accounts are notified instead.
+    The previous address gets a link that reverses the change, and its other links are revoked. If there was none, the
+    caller's other accounts are notified instead.
 
     Raises:
         CommandError: The request does not come from a confirmation link.
@@ -67,6 +67,9 @@ def change_email(ctx: Context) -> bool:
                 conversation = ChannelRef.for_private_conversation(other)
                 outbox.enqueue_message(tx, EMAIL_ADDED_MESSAGE, str(account), conversation, ctx.now)
         return False
+    # The emails that resume at once go to the new address, and their links must work.
+    sent_until = ctx.now - NEW_LINK_DELAY_AFTER_REVOCATION
+    revocations.revoke_account_links_and_sessions(tx, account, sent_until, includes_sessions=False)
     key = ctx.generate_key()
     email_changes.add_email_change(tx, key, account, ctx.now)
     web.stored.save_previous_email_address(tx, account, key, previous, ctx.now + EMAIL_CHANGE_REVERT_PERIOD)

@@ -361,6 +361,22 @@ async def test_a_change_of_address_is_final_after_seven_days(site: Site) -> None
     assert "Your data has been erased." in (await submit_command(kaja, "privacy erase", confirmed="yes")).visible_text
 
 
+async def test_a_change_of_address_ends_the_links_in_the_old_mailbox(site: Site) -> None:
+    group = await make_group(site)
+    kaja = await sign_in(site, group.invitation)
+    await group.ana.send('/poll open "Tea?" closes:"in 9 days"')
+    old_link = get_email_link((await collect_emails(site, days=1))[KAJA])
+    ballot = await site.make_client().get(old_link)
+    await kaja.click("Use this address", await kaja.get("/account"), mail="kaja@example.net")
+    confirmation = get_email_link((await collect_emails(site))["kaja@example.net"])
+    assert (await kaja.click("Use this address", await kaja.get(confirmation))).toast == "Email address changed"
+
+    await site.make_client().click("Yes", ballot, expect="refusal")
+    assert "has expired" in (await site.make_client().get(old_link)).visible_text
+    assert "Sign out everywhere" in (await kaja.get("/account")).visible_text
+    await revert_address_change(site, get_email_link((await collect_emails(site))[KAJA]))
+
+
 async def test_a_previous_address_that_bounces_does_not_stop_emails_to_the_new_one(site: Site) -> None:
     group, kaja = await make_group(site), site.make_client()
     await kaja.click("Accept invitation", await kaja.get(group.invitation))
