@@ -27,6 +27,7 @@ from benchmarks import (
 )
 from benchmarks.errors import forbid_logged_errors
 from benchmarks.measure import Measurement
+from benchmarks.width import run as width
 from bot.app.process import tune_garbage_collector
 
 BENCHES = {
@@ -40,6 +41,7 @@ BENCHES = {
     "writer": writer.run_benchmark,
     "write_up": write_up.run_benchmark,
     "growth": growth.run_benchmark,
+    "width": width.run_benchmark,
     "search": search.run_benchmark,
     "outbox": outbox.run_benchmark,
     "scaling": scaling.run_benchmark,

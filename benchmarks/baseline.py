@@ -16,11 +16,11 @@ def compare_to_votes(name: str, seconds: float, max_votes: int) -> list[Measurem
 
     A vote is timed anew for each comparison, because the speed of a shared machine drifts.
     """
-    votes = seconds / asyncio.run(_measure_vote())
+    votes = seconds / asyncio.run(measure_vote())
     return [Measurement(f"{name}_s", seconds, "s"), compare_to_limit(f"{name}_votes", votes, "votes", max_votes)]
 
 
-async def _measure_vote() -> float:
+async def measure_vote() -> float:
     """Return the median processor seconds of a vote in the engine."""
     timings = Timings()
     with temporary_folder() as folder:

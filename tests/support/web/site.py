@@ -332,6 +332,7 @@ class Site:
     platform: WebPlatform[UnitOfWork]
     email: EmailPlatform[UnitOfWork]
     settings: Mapping[str, str]
+    http_app: FastAPI
     _sessions: list[ClientSession] = field(default_factory=list)
 
     def make_client(self, *, cookies: bool = True) -> WebClient:
@@ -434,7 +435,7 @@ async def open_site(
     server.start()
     tasks = [asyncio.create_task(platform.run(services)) for platform in (web, email)]
     await asyncio.sleep(0)
-    site = Site(f"http://127.0.0.1:{port}", world, mail_server, web, email, variables)
+    site = Site(f"http://127.0.0.1:{port}", world, mail_server, web, email, variables, http_app)
     try:
         yield site
     finally:

@@ -1,0 +1,137 @@
+"""Every read-only chat command and every suggestion of an entity, as the registry lists them, and the main changes."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import AsyncIterator, Iterator
+from datetime import timedelta
+from functools import partial
+from typing import Final
+
+from benchmarks.group_builder import CREATOR, format_voter_name
+from benchmarks.width.costs import Cost, Read, RefusedError, measure
+from benchmarks.width.group_life import GROUP_ID
+from benchmarks.width.samples import Samples, list_short_ids
+from bot.contracts.interactions import Reply
+from storage import audit
+from storage.db.short_ids import get_next_number
+from tests.support.harness import World, format_response
+
+IMPORTED_ITEMS: Final = 30
+_FIRST_SHORT_ID: Final = re.compile(r"\b([A-Z])-1\b")
+_FURTHER_LINES: Final = {
+    "search": ["/search report"],
+    "poll list": ["/poll list closed", "/poll list search:report"],
+    "poll show": ["/poll show P-1"],
+    "decision list": ["/decision list search:report"],
+    "action list": ["/action list", "/action list state:done"],
+    "report show": ['/report show "last year"'],
+    "audit show": ["/audit show"],
+}
+"""The cases of a command besides its example."""
+_CHANGES: Final = """
+ana: /poll open "Adopt the annex?" binding:yes closes:"in 3 days"
+voter1: /poll vote {poll} yes
+ana: /poll edit {poll} "Adopt the second annex?" confirmed:yes
+ana: /poll extend {poll} until:"in 4 days" reason:"More time"
+ana: /poll cancel {poll} reason:"Too early" confirmed:yes
+ana: /call "Publish the annex"
+voter1: /objection raise {poll} "It omits the islands."
+ana: /objection respond {objection} "They are in part two." unchanged
+voter1: /objection withdraw {objection}
+ana: /poll open "Tea or coffee?" options:"Tea | Coffee" binding:no
+voter1: /poll vote {poll} Tea
+ana: /poll close {poll} confirmed:yes
+ana: /action add "Ask the islands" who:@voter1 due:tomorrow
+voter1: /action note {action} "They have answered."
+ana: /action edit {action} due:"in 9 days"
+voter1: /action done {action}
+voter1: /undo confirmed:yes
+ana: /action import items:"{items}" confirmed:yes
+ana: /reminder add "Send your notes" "in 2 days" to:group
+ana: /meeting schedule "Extra call" "in {later} days 15:00"
+voter1: /agenda add {meeting} "The islands"
+ana: /meeting edit {meeting} when:"in {later} days 16:00"
+ana: /meeting cancel {meeting} reason:"No need" confirmed:yes
+ana: /meeting schedule "Short call" "yesterday 1{round}:00" confirmed:yes
+ana: /minutes write {meeting} who:"{attendees}" decisions:"Thank the islands" notes:"It went well." confirmed:yes
+ana: /decision record "Meet less often" yesterday present:"{attendees}"
+ana: /rotation create "host {round}" "every tuesday"
+ana: /rotation assign {turn} @voter1 reason:"A swap"
+newcomer{round}: /member join government
+ana: /member role @newcomer{round} facilitator
+ana: /member remove @newcomer{round} reason:"A mistake" confirmed:yes
+voter{busy}: /member away "in 20 days"
+voter{busy}: /privacy erase confirmed:yes
+"""
+"""Lines that can be played twice. `{poll}` and its like are the latest short id of their kind."""
+
+
+def list_chat_reads(world: World, samples: Samples) -> Iterator[Read]:
+    """Yield a read for each read-only command, and one for the suggestions of each command that takes an entity."""
+    for path, signature in world.app.engine.signatures.items():
+        if signature.entity_param:
+            suggest = partial(world.get_actor(CREATOR).autocomplete, path, signature.entity_param.name)
+            yield Read(f"suggestions for /{path}", {text: partial(suggest, text) for text in ("", "report")})
+        if signature.command.read_only:
+            example = signature.command.example
+            lines = [example if isinstance(example, str) else example.source, *_FURTHER_LINES.get(path, ())]
+            cases = [case for line in lines for case in _replace_short_id(line, samples)]
+            yield Read(f"/{path}", {line: partial(_send, world, CREATOR, line) for line in cases})
+
+
+def _replace_short_id(line: str, samples: Samples) -> list[str]:
+    """Return a line once for each sample that can take the place of its P-1, or the like."""
+    match = _FIRST_SHORT_ID.search(line)
+    return [line.replace(match[0], short_id) for short_id in list_short_ids(samples, match[1])] if match else [line]
+
+
+async def measure_changes(world: World, members: int, round_number: int) -> AsyncIterator[Cost]:
+    """Yield the cost of each change, and of the jobs and messages that follow it at once.
+
+    Raises:
+        RefusedError: A command was refused, or logged nothing, as a preview does.
+    """
+    values = {
+        "round": round_number,
+        "later": 8 + round_number,
+        "busy": 3 + round_number,  # They have had action items every week.
+        "items": " | ".join(f"Draft part {part}, @voter2, tomorrow" for part in range(IMPORTED_ITEMS)),
+        "attendees": " | ".join(f"@{format_voter_name(number)}" for number in range(members // 2, members - 1)),
+    }
+    for line in _CHANGES.strip().splitlines():
+        name, _, text = line.format(**values, **await read_latest_short_ids(world)).partition(": ")
+        operation = " ".join(re.findall(r"(?:^/| )([a-z]+)(?= |$)", text)[:2])
+        seq = await world.read_db(lambda tx: audit.get_last_seq(tx, GROUP_ID))
+        with measure(f"/{operation}", line[:60]) as cost:
+            await _send(world, name, text)
+            await world.app.store.write(lambda tx: None)  # The reply arrives before its transaction has been timed.
+        if seq == await world.read_db(lambda tx: audit.get_last_seq(tx, GROUP_ID)):
+            raise RefusedError(f"{line}: it changed nothing")
+        yield cost
+        with measure(f"jobs after /{operation}", line[:60]) as cost:
+            await world.app.scheduler.run_until_idle()
+        yield cost
+
+
+async def measure_days(world: World, days: int) -> AsyncIterator[Cost]:
+    """Yield the cost of each day's jobs, in which polls close, a meeting begins and digests are sent."""
+    for _ in range(days):
+        with measure(f"jobs until {world.now + timedelta(days=1):%A}") as cost:
+            await world.advance(days=1)
+        yield cost
+
+
+async def read_latest_short_ids(world: World) -> dict[str, str]:
+    """Return the latest short id of each kind."""
+    kinds = ("poll", "objection", "action", "meeting", "turn")
+    return await world.read_db(
+        lambda tx: {kind: f"{kind[0].upper()}-{get_next_number(tx, GROUP_ID, kind) - 1}" for kind in kinds}
+    )
+
+
+async def _send(world: World, name: str, line: str) -> None:
+    response = await world.dispatch(world.get_actor(name).make_request(line))
+    text = format_response(response)  # An adapter would draw it too.
+    if not (isinstance(response, Reply) and response.is_successful):
+        raise RefusedError(f"{line[:100]}: {text[:300]}")
