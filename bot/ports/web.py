@@ -77,8 +77,11 @@ class WebServices(Protocol):
     def make_keyed_digest(self, nonce: str) -> str:
         """Return a hash of a text that cannot be computed without the server's key."""
 
-    def make_event_url(self, group_id: int, uid: str) -> str:
-        """Return a link that downloads one of a group's calendar events for a day, without signing in."""
+    def make_event_url(self, group_id: int, uid: str, since: datetime) -> str:
+        """Return a link that downloads one of a group's calendar events for a day, without signing in.
+
+        Only the events after `since` are searched for it.
+        """
 
     def make_revert_email_change_url(self, key: str) -> str:
         """Return the link that reverses a change of address. It works even if the account's links are revoked."""

@@ -41,7 +41,7 @@ async def download_event(site: SiteDep, request: Request) -> Response:
 
 
 def _find_event(registry: Registry[T], claims: EventClaims, tx: T) -> CalendarEvent | None:
-    since = datetime.fromtimestamp(0, UTC)
+    since = datetime.fromtimestamp(claims.since_timestamp, UTC)
     calendars = registry.get_hooks(hooks.calendar_events_hook)
     events = (event for list_events in calendars for event in list_events(tx, claims.group_id, since))
     return next((event for event in events if event.uid == claims.uid), None)

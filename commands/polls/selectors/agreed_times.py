@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import Final
 
 from bot.domain.polls.choices import Ratings, parse_option_key
@@ -84,4 +85,6 @@ def find_calendar_url(ctx: Context, poll: Poll) -> str | None:
     web = ctx.registry.web
     if web is None or ctx.membership_or_none is None or ctx.sees_only_public_content:
         return None
-    return web.make_event_url(poll.group_id, make_calendar_event(poll).uid)
+    event = make_calendar_event(poll)
+    # The link lasts for a day, in which the poll can get an earlier time, or a day that has already begun.
+    return web.make_event_url(poll.group_id, event.uid, min(event.starts_at, ctx.now) - timedelta(days=2))
