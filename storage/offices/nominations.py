@@ -10,7 +10,6 @@ from enum import StrEnum
 import sqlalchemy as sa
 from sqlmodel import Field, col, delete, select
 
-from bot.domain.delivery_log import DeliveryState
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from storage.account.delivery_log import DeliveryLogEntry
@@ -18,6 +17,7 @@ from storage.account.notifications import NotifiedItem
 from storage.db.base import Model, datetime_column, enum_column, participant_key, personal_column
 from storage.db.cipher import decrypt_text, encrypt_text
 from storage.db.session import Session
+from storage.engine.outbox import IS_UNSENT_CONDITION, OutboxEntry
 from storage.groups.tables import Membership
 from storage.polls.polls import Poll
 
@@ -137,17 +137,21 @@ def purge_expired(session: Session, now: datetime) -> None:
         if ended_at is not None and ended_at < now:
             _delete_notifications(session, nomination.group_id, make_request_key(poll_key), refusal_key)
             session.delete(nomination)
-        elif nomination.status is NominationStatus.DECLINED and _was_sent(session, refusal_key):
+        elif nomination.status is NominationStatus.DECLINED and _was_sent(session, nomination.group_id, refusal_key):
             _delete_notifications(session, nomination.group_id, refusal_key)
             nomination.is_nominator_told = True
 
 
-def _was_sent(session: Session, key: str) -> bool:
-    sent = DeliveryLogEntry.entity_key == key, DeliveryLogEntry.state == DeliveryState.SENT
-    return session.exec(select(DeliveryLogEntry.id).where(*sent)).first() is not None
+def _was_sent(session: Session, group_id: int, key: str) -> bool:
+    is_waiting = sa.exists().where(col(OutboxEntry.subject) == NotifiedItem.message_subject, IS_UNSENT_CONDITION)
+    query = select(NotifiedItem.person_id).where(_is_in_group(group_id), NotifiedItem.entity_key == key, ~is_waiting)
+    return session.exec(query).first() is not None
+
+
+def _is_in_group(group_id: int) -> sa.ColumnElement[bool]:
+    return col(NotifiedItem.person_id).in_(select(Membership.person_id).where(Membership.group_id == group_id))
 
 
 def _delete_notifications(session: Session, group_id: int, *keys: str) -> None:
-    in_group = col(NotifiedItem.person_id).in_(select(Membership.person_id).where(Membership.group_id == group_id))
-    session.exec(delete(NotifiedItem).where(in_group, col(NotifiedItem.entity_key).in_(keys)))
+    session.exec(delete(NotifiedItem).where(_is_in_group(group_id), col(NotifiedItem.entity_key).in_(keys)))
     session.exec(delete(DeliveryLogEntry).where(col(DeliveryLogEntry.entity_key).in_(keys)))
