@@ -13,7 +13,8 @@ from bot.framework.member_events import (
     RoleMappingAdded,
     RoleMappingRemoved,
 )
-from bot.i18n import LazyText, Plural, Text
+from bot.i18n import Code, LazyText, Plural, Text
+from bot.rendering.phrases import join_sentences
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
 from commands.community.member_sync.services import joining_by_role, mappings, presence
@@ -56,13 +57,23 @@ def add_role_mapping(ctx: Context, event: RoleMappingAdded) -> LazyText:
     """Map a platform role, make its holders members, and return a sentence that describes the effect."""
     mappings.add_mapping(ctx, event)
     role = event.platform_role
+    approval = None
+    if joining_by_role.needs_approval(ctx):
+        approval = Text(
+            "Whoever has the {role} role and no vote yet needs approval. Set their organisation with {add}, and then"
+            " use {approve}",
+            role=role.name,
+            add=Code("/member add"),
+            approve=Code("/member approve"),
+        )
     if event.group_role is not Role.MEMBER:
-        return Text(
+        office = Text(
             "Anyone with the Slack or Discord role {role} now has the role of {group_role} in this group.",
             role=role.name,
             group_role=format_role(event.group_role),
         )
-    return Plural(
+        return join_sentences(office, approval)
+    return approval or Plural(
         "{n} person with the {role} role can vote.",
         "{n} people with the {role} role can vote.",
         n=role.member_count,

@@ -11,6 +11,7 @@ async def create_forum(world: World) -> Actor:
     await world.get_actor("dan").add_platform_role("@delegates")
     ana = world.get_actor("ana")
     await ana.send('/group create Forum stakeholders:"@delegates" rules:w3c-vote')
+    await ana.send("/member approve @dan")
     return ana
 
 
@@ -50,6 +51,7 @@ async def test_a_member_without_a_vote_asks_for_one_by_getting_the_role(world: W
     await ana.send("/group create Forum stakeholders:none rules:w3c-vote")
     await world.get_actor("dan").add_platform_role("@delegates")
     await ana.send("/member add @delegates")
+    await ana.send("/member approve @dan")
     await ana.send('/poll "Where?" options:"Geneva | Nairobi"')
     await eve.send("/vote P-1 Geneva")
 
