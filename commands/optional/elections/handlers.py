@@ -47,9 +47,13 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     )
     election = elections.get_for_poll(ctx.tx, poll)
     staying = selectors.list_staying_coordinators(ctx.tx, election, outgoing)
+    others = [
+        each for each in selectors.list_title_holders(ctx, election.office_title) if each.role is not election.role
+    ]
     notes = [
         *([views.format_ending_terms(outgoing)] if outgoing else []),
         *([views.format_staying_coordinators(staying)] if staying else []),
+        *([views.format_holders_with_other_role(others)] if others else []),
         *([views.NO_LATER_START] if isinstance(command.starts, datetime) and election.starts_at is None else []),
     ]
     warning = StatusLine(None, join_sentences(*notes), Tone.WARNING) if notes else None

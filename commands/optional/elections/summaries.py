@@ -40,7 +40,7 @@ def render_election_details(ctx: Context, poll: Poll) -> RelatedDetails:
     candidate_blocks = views.render_candidates(
         candidates, with_statements=is_member, is_over=latest.ended_at is not None
     )
-    blocks = [views.render_election_summary(election, outgoing), *candidate_blocks]
+    blocks = [*views.render_election_summary(poll, election, outgoing), *candidate_blocks]
     if nomination := selectors.find_own_open_nomination(ctx, poll):
         blocks += views.render_own_nomination(poll, *selectors.get_nominator_and_reason(tx, nomination))
     return RelatedDetails(tuple(blocks), tuple(buttons))

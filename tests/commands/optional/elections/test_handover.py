@@ -216,7 +216,7 @@ async def test_first_day_lies_between_the_result_and_half_a_year(world: World, s
 
 
 async def test_election_and_failed_recall_of_0_7_2_continue(empty_database_url: str) -> None:
-    """Ben's recall of Ana failed two days ago, and Dan stands in the call for nominations P-3."""
+    """Ben's recall of Ana failed two days ago, and Dan is a candidate in the call for nominations P-3."""
     now = datetime(2026, 12, 10, 12, tzinfo=UTC)
     database = Database(empty_database_url)
     load_saved_database(database, DATA_DIR / "0.7.2" / "election")

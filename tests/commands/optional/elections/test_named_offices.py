@@ -57,8 +57,12 @@ async def test_each_election_ends_only_its_own_office(world: World, steering_gro
     await ana.send(f'/election open "Secretary?" office:Secretary {AT_MEETING}')
     await ana.send(f'/election open "Treasurer?" office:Treasurer {AT_MEETING}')
     assert "office:" in await read_refusal(ana, f'/election open "Again?" office:CHAIR {AT_MEETING}')
-    lower = await read_reply(ana, '/election open "Quick" member office:Chair until:2028-12-31 closes:"in 1 hour"')
-    assert "Terms of office" not in lower
+    lower = await read_refusal(ana, '/election open "Quick" member office:Chair until:2028-12-31 closes:"in 1 hour"')
+    assert "ana is Chair (coordinator)" in lower
+    higher = await read_reply(
+        ana, '/election open "Edit?" facilitator office:Editor until:2028-12-31 closes:"in 1 hour"'
+    )
+    assert "because they have another role: eve" in higher
 
     assert "you stop being Secretary (coordinator)." in await read_reply(ben, "/election nominate P-2")
     await chi.send("/election nominate P-4")
