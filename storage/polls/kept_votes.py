@@ -64,6 +64,12 @@ def list_removed_person_ids(session: Session, poll: Poll) -> list[PersonId]:
     return list(session.exec(query.where(Membership.group_id == poll.group_id, WAS_SENT_AWAY_CONDITION, _IS_KEPT)))
 
 
+def list_removed_names(session: Session, poll: Poll) -> list[str]:
+    """List the names of those who were removed, and kept their vote in a poll."""
+    query = select(col(Membership.name)).select_from(Membership).join(Poll, col(Poll.id) == poll.id)
+    return sorted(session.exec(query.where(Membership.group_id == poll.group_id, Membership.is_removed, _IS_KEPT)))
+
+
 _HAS_JUST_CLOSED = sa.and_(
     WAS_SENT_AWAY_CONDITION,
     col(Poll.state) == PollStatus.CLOSED,

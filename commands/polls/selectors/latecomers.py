@@ -9,11 +9,15 @@ from bot.framework.calls import button_for
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.objections.commands import WithdrawObjection
+from commands.polls.selectors.own_vote import find_own_voter, is_objection_a_vote
+from commands.polls.selectors.seats import is_former_delegate
 from commands.polls.views.labels import LATE_OBJECTION_NOTICE
 from commands.polls.views.vote_controls import make_object_button
 from storage.objections import objections
 from storage.objections.objections import ObjectionKind
+from storage.polls import participation
 from storage.polls.polls import Poll
+from storage.polls.states import PollStatus
 
 
 def describe_late_objection(ctx: Context, poll: Poll) -> tuple[Text, Button]:
@@ -24,3 +28,12 @@ def describe_late_objection(ctx: Context, poll: Poll) -> tuple[Text, Button]:
         return LATE_OBJECTION_NOTICE, make_object_button(poll)
     notice = Text("Your objection is open. You had no vote when this proposal opened, so you cannot agree to it.")
     return notice, button_for(Text("Withdraw objection"), partial(WithdrawObjection, objection=own), poll.group_id)
+
+
+def find_former_delegates_button(ctx: Context, poll: Poll) -> Button | None:
+    """Return **Object** for a former delegate without an open objection. Unlike a ballot, that would be their own."""
+    voter = find_own_voter(ctx, poll)
+    is_open = poll.state == PollStatus.OPEN and ctx.now < poll.closes_at
+    if not (is_open and is_objection_a_vote(poll) and is_former_delegate(ctx.tx, poll, voter)):
+        return None
+    return None if poll.id in participation.list_objected_poll_ids(ctx.tx, ctx.person_id) else make_object_button(poll)

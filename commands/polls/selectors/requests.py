@@ -13,7 +13,7 @@ from commands.polls.selectors.counts import list_awaited_groups
 from commands.polls.selectors.projections import find_projection_for_notice
 from commands.polls.selectors.reach import list_last_call_groups
 from commands.polls.selectors.records import list_awaited_confirmers
-from commands.polls.selectors.seats import is_left_to_colleagues
+from commands.polls.selectors.seats import is_former_delegate, is_left_to_colleagues
 from commands.polls.selectors.versions import find_change_since_vote
 from storage.audit import get_participant_name
 from storage.members import people
@@ -39,7 +39,8 @@ def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> 
     def is_awaiting(poll: Poll, voter: Voter) -> bool:
         if poll.id in objected_ids and not (poll.restore or voter.entered_by_number):
             return poll.group_id in ctx.mention_group_ids
-        if is_left_to_colleagues(ctx.tx, poll, voter) and not is_vote_ignored(ctx, poll):
+        is_represented = is_left_to_colleagues(ctx.tx, poll, voter) and not is_vote_ignored(ctx, poll)
+        if is_represented or (is_former_delegate(ctx.tx, poll, voter) and not voter.entered_by_number):
             return voter.participant_number in list_awaited_confirmers(ctx.tx, poll, assumes_agreement=True)
         if not voter.has_voted or voter.entered_by_number or voter.changed_seq or is_vote_ignored(ctx, poll):
             return True

@@ -46,6 +46,12 @@ class Delegation:
             return True
         return len(self.remaining) < self.poll.rules.max_votes_per_affiliation and not self.is_seat_taken
 
+    @property
+    def is_known_to_be_out(self) -> bool:
+        """Whether the delegate may not vote, and saying so in advance gives away no colleague's secret vote."""
+        is_filled = len(self.remaining) >= self.poll.rules.max_votes_per_affiliation
+        return not self.can_cast and (is_filled or not self.poll.rules.is_secret)
+
     def list_displaced(self, *, is_entered: bool = False) -> list[Delegate]:
         """List the colleagues whose ballots must make way for this delegate's.
 
@@ -94,9 +100,13 @@ def is_left_to_colleagues(tx: UnitOfWork, poll: Poll, voter: Voter | None) -> bo
     delegation = None if voter is None or voter.has_voted else find_delegation(tx, poll, voter)
     if delegation is None:
         return False
-    if poll.rules.is_secret:
-        return not delegation.can_cast and len(delegation.remaining) >= poll.rules.max_votes_per_affiliation
-    return delegation.is_seat_taken or not delegation.can_cast
+    return delegation.is_known_to_be_out or (delegation.is_seat_taken and not poll.rules.is_secret)
+
+
+def is_former_delegate(tx: UnitOfWork, poll: Poll, voter: Voter | None) -> bool:
+    """Return whether somebody on a roll gets no ballot, because they no longer represent their organisation."""
+    delegation = find_delegation(tx, poll, voter)
+    return delegation is not None and delegation.is_known_to_be_out
 
 
 def list_unaffiliated_names(tx: UnitOfWork, poll: Poll) -> list[str]:

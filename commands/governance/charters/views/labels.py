@@ -38,7 +38,8 @@ def _format_appeal_stage(stage: AppealStage) -> LazyText:
     )
 
 
-def _format_turnout_of_seats(rule: QuorumRule) -> LazyText:
+def format_turnout_of_seats(rule: QuorumRule) -> LazyText:
+    """Format a rule as `format_turnout_rule` does, for a group whose votes belong to organisations."""
     if not rule.required_share_of_members:
         return format_turnout_rule(rule)
     share = Text("{share} of the seats", share=rule.required_share_of_members)
@@ -147,7 +148,7 @@ CHARTER_SETTING_LABELS_AND_FORMATTERS: Final[tuple[SettingNameLabelAndFormatter,
 """The name, label and formatter of each setting, in display order."""
 _FORMATTERS_FOR_SEATS: Final[dict[str, Callable[[Any], LazyText]]] = {
     "quorum": partial(group_rules.format_charter_quorum, counts_seats=True),
-    "decision_quorum": _format_turnout_of_seats,
+    "decision_quorum": format_turnout_of_seats,
 }
 
 

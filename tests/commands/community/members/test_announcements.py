@@ -23,7 +23,7 @@ async def test_channel_is_told_once_of_each_change(world: World) -> None:
         ('/member remove Zoe "Rude."', "ana has removed Zoe from the group."),
         ("/privacy anonymise Yul confirmed:yes", "ana has removed a member from the group and erased their data."),
         ("/member role @dan observer", "ana has changed dan’s role to observer."),
-        ("/undo confirmed:yes", "ana has changed dan’s role to member."),
+        ("/undo confirmed:yes", "ana has undone a change. dan has the role of member again."),
         ("/member role @dan observer", "ana has changed dan’s role to observer."),
     ):
         assert (await ana.send(line)).get_post() == post
