@@ -6,10 +6,12 @@ from collections.abc import Sequence
 from typing import Any, Final
 
 from bot.framework.context import CommandContext
+from bot.framework.param_limits import MAX_REFERENCE_LENGTH
 from bot.i18n import Code, LazyText, Text, TextArg
 from bot.parse.matchers import SELF_KEYWORDS
 from bot.ports.store import PersonMatch, T
 from bot.rendering.phrases import join_commas
+from bot.rendering.truncation import truncate_text
 
 _MAX_CANDIDATES: Final = 5
 
@@ -60,6 +62,7 @@ def format_unknown_name(ctx: CommandContext[Any], text: str, *, accepts_new_memb
         text: The name as it was typed.
         accepts_new_members: Whether the command accepts people who are not members yet.
     """
+    text = truncate_text(text, MAX_REFERENCE_LENGTH)  # One entry may fill a whole list.
     if not ctx.tx.capabilities.get(ctx.request.channel).has_mentions:
         return Text("No one called “{input}” was found. Enter the name as it appears in the member list.", input=text)
     if accepts_new_members:

@@ -199,6 +199,11 @@ async def test_longest_list_of_unknown_people_is_refused_without_a_fault(world: 
                 assert isinstance(response, Form) or response.error_code is not ErrorCode.INTERNAL_ERROR, path
 
 
+async def test_unknown_name_that_fills_a_list_is_quoted_in_part(world: World) -> None:
+    ana, *_ = await create_group(world)
+    assert len((await ana.send(f'/action "Read it" who:{"x" * 3000}', expect="refusal")).text) < 500
+
+
 async def test_rows_past_the_limit_come_back_with_the_error(site: Site) -> None:
     await create_group(site.world)
     driver = BrowserForms(site)

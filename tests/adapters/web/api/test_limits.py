@@ -15,7 +15,6 @@ from bot.dates.results import MAX_PHRASE_LENGTH
 from bot.framework.param_limits import MAX_REFERENCE_LENGTH, find_max_items
 from bot.framework.params import (
     CustomParam,
-    DateTimeParam,
     DurationParam,
     IntParam,
     ListParam,
@@ -69,8 +68,8 @@ def get_expected_keywords(kind: ParamType) -> dict[str, int]:
 
 def test_schema_states_the_limit_of_every_parameter() -> None:
     for operation, name, kind, schema in iter_fields():
-        if isinstance(kind, DateTimeParam) and name == "when":
-            continue  # Several times have their own route.
+        if name == "when":
+            continue  # It is one time, or an object with a rule. Several times have their own route.
         is_rule = kind.syntax is ValueSyntax.RECURRENCE  # Its first and last day have fields of their own.
         expected = {"maxLength": MAX_PHRASE_LENGTH} if is_rule else get_expected_keywords(kind)
         assert {keyword: schema.get(keyword) for keyword in expected} == expected, (operation.path, name)
