@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from functools import cache
 from typing import Any, Final, NamedTuple
 
 import sqlalchemy as sa
@@ -79,7 +80,7 @@ class RowRecorder:
         """Read the rows that a statement may overwrite. This is SQLAlchemy's event `before_execute`."""
         if (table := self._find_recorded_table(statement)) is None:
             if statement.is_insert and statement.table.name == "audit_entry" and not self.is_paused:
-                self.entries.append((one["group_id"], one["seq"]))
+                self.entries += ((row["group_id"], row["seq"]) for row in many or [one])
             return
         before = self._before.setdefault(table, {})
         names = _list_key_names(table)
@@ -199,10 +200,16 @@ def read_rows(session: Session, table: sa.Table, keys: Collection[_Key]) -> dict
     if not keys:
         return {}
     names = _list_key_names(table)
-    # For an IN of tuples, SQLite would read the whole table.
-    conditions = (table.c[name].in_({key[index] for key in keys}) for index, name in enumerate(names))
-    rows = session.connection().execute(sa.select(table).where(*conditions)).mappings()
+    params = {name: list({key[index] for key in keys}) for index, name in enumerate(names)}
+    rows = session.connection().execute(_select_by_keys(table), params).mappings()
     return {tuple(row[name] for name in names): dict(row) for row in rows}
+
+
+@cache
+def _select_by_keys(table: sa.Table) -> sa.Select[Any]:
+    # For an IN of tuples, SQLite would read the whole table.
+    conditions = (table.c[name].in_(sa.bindparam(name, expanding=True)) for name in _list_key_names(table))
+    return sa.select(table).where(*conditions)
 
 
 def _compare(table: sa.Table, key: _Key, old: _Row | None, new: _Row | None) -> SavedRow | None:
