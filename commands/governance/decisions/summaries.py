@@ -23,7 +23,6 @@ from storage.audit_kinds import DecisionAudit
 from storage.decisions import decisions
 from storage.members import people
 from storage.polls import closed, pending_outcomes
-from storage.polls.closed import EndedPoll
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -115,8 +114,10 @@ def _read_decisions_in_period(context: SummaryContext[UnitOfWork]) -> Iterator[_
     rows = closed.list_maybe_decided_between(tx, context.group.id, context.since, context.until, context.visible_since)
     histories = get_histories(tx, [row.decision for row in rows if row.decision])
     # Without its decision, which has the present state, a poll's outcome is the one that its responses gave it.
-    counted = list_outcomes(tx, [EndedPoll(row.poll, None, None) for row in rows], public=context.is_for_outsider)
-    for poll, _, decision in rows:
+    counted = list_outcomes(
+        tx, [row._replace(declaration_due_at=None, decision=None) for row in rows], public=context.is_for_outsider
+    )
+    for poll, _, decision, _ in rows:
         assert decision is not None, "only decisions are listed"
         events = [event for event in histories[decision.id] if event.occurred_at <= context.until]
         standing = replay(events) if events else None
