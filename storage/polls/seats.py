@@ -139,6 +139,19 @@ def list_counted_voters(session: Session, poll_id: int) -> list[RollVoter]:
     return [RollVoter(*row) for row in session.exec(query.where(RollEntry.poll_id == poll_id, _IS_COUNTED))]
 
 
+_LATER_DELEGATE = (
+    sa.select(col(RollEntry.membership_id))
+    .where(col(RollEntry.poll_id) == sa.bindparam("poll_id"), _IS_COUNTED)
+    .offset(sa.bindparam("limit"))
+    .limit(1)
+)
+
+
+def has_more_delegates(session: Session, poll_id: int, limit: int) -> bool:
+    """Return whether a frozen roll has more than `limit` people, however few seats they share."""
+    return bool(session.read_all(_LATER_DELEGATE, poll_id=poll_id, limit=limit))
+
+
 def count_roll(
     session: Session, poll: Poll, *, without: Collection[ParticipantNumber] = (), with_departed: bool = False
 ) -> tuple[RollSize, ...]:

@@ -13,7 +13,7 @@ from commands.polls.selectors.quorum import count_quorum_exclusions
 from commands.polls.selectors.records import list_awaited_confirmers, needs_determination
 from storage.objections import objections
 from storage.objections.objections import PollObjections
-from storage.polls import ballots
+from storage.polls import ballots, seats
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
@@ -30,7 +30,13 @@ def find_projection_for_notice(tx: UnitOfWork, poll: Poll, now: datetime) -> Out
     """Return the projection for a notice, a receipt or a list, in which a large roll is not counted."""
     if not has_projection(poll):
         return None
-    return _read_projection(tx, poll, now, is_counted=count_voters_on_roll(poll) <= MAX_ROLL_COUNTED_FOR_NOTICES)
+    return _read_projection(tx, poll, now, is_counted=not _has_large_roll(tx, poll))
+
+
+def _has_large_roll(tx: UnitOfWork, poll: Poll) -> bool:
+    if count_voters_on_roll(poll) > MAX_ROLL_COUNTED_FOR_NOTICES:
+        return True
+    return poll.rules.counts_seats and seats.has_more_delegates(tx, poll.id, MAX_ROLL_COUNTED_FOR_NOTICES)
 
 
 def _has_proposer_voted(tx: UnitOfWork, poll: Poll) -> bool:

@@ -104,7 +104,7 @@ def find_roll_reach(tx: UnitOfWork, poll: Poll, now: datetime) -> RollReach | No
     looked_up = [voter.person_id for voter in voters if voter.is_in_doubt or (voter.away_from and not voter.is_away)]
     members = get_member_reach(tx, poll.group_id, now, looked_up) if looked_up else {}
     contacts = [_note_departure(tx, poll, voter, members, now) for voter in voters]
-    return RollReach(contacts, members, seats.count_spare_delegates(tx, poll))
+    return RollReach(contacts, members, seats.count_spare_delegates(tx, poll) if contacts else {})
 
 
 def _note_departure(
