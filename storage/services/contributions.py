@@ -15,7 +15,7 @@ from sqlmodel import col, select
 from bot.domain import audit_chain
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
-from storage.audit import MEMBERS_ONLY_FACTS_FIELD, AuditEntry, HashedValue, PersonalValue
+from storage.audit import MEMBERS_ONLY_FACTS_FIELD, NAMES_PARTICIPANT_SQL, AuditEntry, HashedValue, PersonalValue
 from storage.db.base import get_table
 from storage.db.session import Session
 
@@ -35,17 +35,29 @@ class ParticipantAuditEntry:
     subject: str
 
 
-def _concerns_participant_condition(group_id: int, number: ParticipantNumber) -> sa.ColumnElement[bool]:
-    """Return the condition that an audit entry is by or about a participant."""
+def _select_from_entries(
+    column: sa.SQLColumnExpression[Any], group_id: int, number: ParticipantNumber
+) -> sa.CompoundSelect[Any]:
+    """Select a column of the audit entries by or about a participant. An entry that is both is listed twice."""
     # Quotes within typed text are escaped, so this matches only the fact itself.
     fact = f'"participant":{number}'
     is_about = col(AuditEntry.body).contains(fact + ",") | col(AuditEntry.body).contains(fact + "}")
-    return (col(AuditEntry.group_id) == group_id) & ((col(AuditEntry.actor_number) == number) | is_about)
+    entries = sa.select(column).where(col(AuditEntry.group_id) == group_id).correlate(None)
+    # Each half has its own index. With OR, the whole log would be read.
+    return sa.union_all(
+        entries.where(col(AuditEntry.actor_number) == number), entries.where(sa.text(NAMES_PARTICIPANT_SQL), is_about)
+    )
 
 
-def select_audit_subjects(group_id: int, number: ParticipantNumber) -> sa.Select[str]:
+def _concerns_participant_condition(group_id: int, number: ParticipantNumber) -> sa.ColumnElement[bool]:
+    """Return the condition that an audit entry is by or about a participant."""
+    numbers = _select_from_entries(col(AuditEntry.seq), group_id, number)
+    return (col(AuditEntry.group_id) == group_id) & col(AuditEntry.seq).in_(numbers)
+
+
+def select_audit_subjects(group_id: int, number: ParticipantNumber) -> sa.CompoundSelect[Any]:
     """Return a query for the subjects, such as short ids, of the audit entries by or about a participant."""
-    return select(AuditEntry.subject).where(_concerns_participant_condition(group_id, number))
+    return _select_from_entries(col(AuditEntry.subject), group_id, number)
 
 
 def iter_participant_values(session: Session, group_id: int, number: ParticipantNumber) -> Iterator[HashedValue]:
@@ -63,10 +75,9 @@ def iter_participant_values(session: Session, group_id: int, number: Participant
             AuditEntry,
             (col(PersonalValue.group_id) == AuditEntry.group_id) & (col(PersonalValue.seq) == AuditEntry.seq),
         )
-        .where(_concerns_participant_condition(group_id, number))
-        .order_by(col(PersonalValue.seq), col(PersonalValue.field))
+        .where(_concerns_participant_condition(group_id, number), col(PersonalValue.field) != MEMBERS_ONLY_FACTS_FIELD)
     )
-    for row in session.exec(query).all():
+    for row in sorted(session.exec(query)):  # With ORDER BY, SQLite would read all of the group's values.
         if belongs_to_participant(json.loads(row.body), row.field, number):
             yield HashedValue(*row)
 
