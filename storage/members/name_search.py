@@ -2,7 +2,8 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
+from typing import Any
 
 import sqlalchemy as sa
 from sqlmodel import col, select
@@ -25,6 +26,12 @@ from storage.groups.tables import (
 
 _MAX_PATTERN_LENGTH = 1000
 """Longer than any first name. SQLite refuses a pattern of more than 50,000 bytes."""
+_HAS_NUMBER = col(Membership.number) == sa.bindparam("number")
+_HAS_NAME = col(Participant.normalized_name) == sa.bindparam("name")
+_HAS_NAME_LIKE = col(Participant.normalized_name).like(sa.bindparam("pattern"))
+_HAS_NAME_BUT_NO_ACCOUNT = _HAS_NAME & ~HAS_ACCOUNT_CONDITION.where(
+    col(Account.ref).like(sa.bindparam("pattern", type_=sa.String))
+)
 
 
 def list_matching_people(
@@ -47,11 +54,11 @@ def list_matching_people(
     find = partial(_list_members, session, group_id, removed=removed)
     number = text.removeprefix("#")
     if text.startswith("#") and number.isascii() and number.isdecimal() and len(number) < 10:
-        return find(col(Membership.number) == int(number))
+        return find(_HAS_NUMBER, number=int(number))
     name = normalize_name(text.removeprefix("@"))
-    matches = find(col(Participant.normalized_name) == name)
+    matches = find(_HAS_NAME, name=name)
     if not matches and name.isalpha() and len(name) <= _MAX_PATTERN_LENGTH:
-        return find(col(Participant.normalized_name).like(f"{name} %"))
+        return find(_HAS_NAME_LIKE, pattern=f"{name} %")
     return matches
 
 
@@ -71,36 +78,46 @@ def _list_mentioned(
     )
     name, person_id, membership_id = session.exec(query).first() or (mention.user, None, None)
     if members_only and membership_id is None:  # They may take part by email.
-        has_name = col(Participant.normalized_name) == normalize_name(text.removeprefix("@").replace("-", " "))
-        has_account = HAS_ACCOUNT_CONDITION.where(col(Account.ref).like(f"{mention.platform}:%"))
-        if matches := _list_members(session, group_id, has_name & ~has_account):
+        typed = normalize_name(text.removeprefix("@").replace("-", " "))
+        pattern = f"{mention.platform}:%"
+        if matches := _list_members(session, group_id, _HAS_NAME_BUT_NO_ACCOUNT, name=typed, pattern=pattern):
             return [replace(match, account=mention) for match in matches]
     return [PersonMatch(name, mention, person_id, membership_id)]
 
 
 def _list_members(
-    session: Session, group_id: int | None, condition: sa.ColumnElement[bool], *, removed: bool = False
+    session: Session,
+    group_id: int | None,
+    condition: sa.ColumnElement[bool],
+    *,
+    removed: bool = False,
+    **params: str | int,
 ) -> list[PersonMatch]:
     if group_id is None:
         return []
+    rows = session.read_all(_select_members(condition, removed=removed), group_id=group_id, **params)
+    return [
+        PersonMatch(name, None, person_id, membership_id, number, stakeholder_name or "")
+        for membership_id, name, person_id, number, stakeholder_name in sorted(rows)
+    ]
+
+
+@cache
+def _select_members(condition: sa.ColumnElement[bool], *, removed: bool) -> sa.Select[*tuple[Any, ...]]:
+    """Build the query for one of this module's conditions, once: a list of attendees runs it for each name."""
     state = col(Membership.is_removed) if removed else MEMBERSHIP_NOT_ENDED_CONDITION
     stakeholder = select(StakeholderGroup.name).where(StakeholderGroup.id == Membership.stakeholder_id)
-    query = (
+    return (
         sa.select(
+            col(Membership.id),
             col(Participant.name),
             col(Membership.person_id),
-            col(Membership.id),
             col(Membership.number),
             stakeholder.scalar_subquery(),
         )
         .join_from(Membership, Participant, IS_MEMBERSHIP_OF_PARTICIPANT_CONDITION)
-        .where(state, col(Membership.group_id) == group_id, condition)
-        .order_by(col(Membership.id))
+        .where(state, col(Membership.group_id) == sa.bindparam("group_id"), condition)
     )
-    return [
-        PersonMatch(name, None, person_id, membership_id, number, stakeholder_name or "")
-        for name, person_id, membership_id, number, stakeholder_name in session.exec(query).all()
-    ]
 
 
 def suggest_member_names(session: Session, group_id: int, text: str, limit: int) -> list[str]:

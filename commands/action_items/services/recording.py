@@ -60,7 +60,7 @@ def record_change(
     for assignment in item.assignments:
         if assignment.participant_number in after and assignment.participant_number not in before:
             assignment.was_declined = kind == ActionItemAudit.DECLINED
-            _notify_of_gain(ctx, item, assignment, assigner or ctx.membership.participant_number)
+            _notify_of_gain(ctx, item, kind, assignment, assigner or ctx.membership.participant_number)
     is_withdrawn = is_automatic and kind == ActionItemAudit.CANCELLED
     _notify_of_loss(ctx, item, kind, before, audit_seq, is_correction=is_withdrawn)
     if kind == ActionItemAudit.EDITED:
@@ -99,14 +99,17 @@ def list_responsible(item: ActionItem) -> list[ParticipantNumber]:
     return [assignee.number for assignee in item.pending_assignees]
 
 
-def _notify_of_gain(ctx: Context, item: ActionItem, assignment: ActionAssignment, assigner: ParticipantNumber) -> None:
+def _notify_of_gain(
+    ctx: Context, item: ActionItem, kind: ActionItemAudit, assignment: ActionAssignment, assigner: ParticipantNumber
+) -> None:
     """Have the planner announce an assignment, unless the assignee still believes that the item is theirs."""
     person_id = notifications.find_participant_person_id(ctx.tx, item.group_id, assignment.participant_number)
     if person_id is None:
         return
-    losses = change_notices.delete_change_notices(ctx.tx, person_id, item.group_id, item.short_id, LOSS_AUDIT_KINDS)
-    if losses and _has_heard(ctx, person_id, [item.key]) and not _has_heard(ctx, person_id, losses):
-        return
+    if kind != ActionItemAudit.ADDED:  # Nobody can have lost a new item.
+        losses = change_notices.delete_change_notices(ctx.tx, person_id, item.group_id, item.short_id, LOSS_AUDIT_KINDS)
+        if losses and _has_heard(ctx, person_id, [item.key]) and not _has_heard(ctx, person_id, losses):
+            return
     if assignment.participant_number != assigner:
         assignment.assigner_number = assigner
         assignment.assigned_at = ctx.now
