@@ -76,3 +76,18 @@ async def test_dialog_asks_before_it_discards_a_write_up(site: Site, browser: Br
         page.once("dialog", lambda question: question.accept())
         await page.keyboard.press("Escape")
         await expect(journey.sheet).to_have_count(0)
+
+
+async def test_page_drops_an_undone_write_up_whose_form_is_abandoned(site: Site, browser: Browser) -> None:
+    ada = await hold_weekly_call(site)
+    async with open_journey(browser, ada, f"{OVERVIEW_PATH}/M-1") as journey:
+        await journey.press("Write up")
+        await fill_write_up(journey)
+        for label in ("Preview", "Save", "Undo", "Edit"):
+            await journey.press(label)
+        await expect(journey.sheet.get_by_label("Notes")).to_have_value("The library is too small for the forum.")
+
+        await journey.page.keyboard.press("Escape")
+
+        await expect(journey.page.locator("main")).to_contain_text("No attendance or notes were recorded")
+        await expect(journey.toast).to_have_count(0)
