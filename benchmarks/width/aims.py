@@ -19,7 +19,7 @@ EXCEPTIONS: Final = {
     "action_import": (r"/action import", 60),
     "group_files": (r"GET /\{group\}\.(json|csv|ics)\b.*", 60),
     "export": (r"convenor export", 2_000),
-    "whole_history": (r"GET .*/record\.json.*|/audit verify|convenor .*", None),
+    "whole_history": (r"GET .*/record\.json.*|/audit verify|/privacy export|convenor .*", None),
     "jobs": (r"jobs .*", None),
 }
 """By name, a pattern of operations and their aim. What reads the whole history, or writes to every member, has none."""

@@ -35,7 +35,7 @@ voter1: /poll vote {poll} yes
 ana: /poll edit {poll} "Adopt the second annex?" confirmed:yes
 ana: /poll extend {poll} until:"in 4 days" reason:"More time"
 ana: /poll cancel {poll} reason:"Too early" confirmed:yes
-ana: /call "Publish the annex"
+ana: /call "Publish annex {round}"
 voter1: /objection raise {poll} "It omits the islands."
 ana: /objection respond {objection} "They are in part two." unchanged
 voter1: /objection withdraw {objection}
@@ -54,8 +54,8 @@ voter1: /agenda add {meeting} "The islands"
 ana: /meeting edit {meeting} when:"in {later} days 16:00"
 ana: /meeting cancel {meeting} reason:"No need" confirmed:yes
 ana: /meeting schedule "Short call" "yesterday 1{round}:00" confirmed:yes
-ana: /minutes write {meeting} who:"{attendees}" decisions:"Thank the islands" notes:"It went well." confirmed:yes
-ana: /decision record "Meet less often" yesterday present:"{attendees}"
+ana: /minutes write {meeting} who:"{attendees}" decisions:"Thank island {round}" notes:"It went well." confirmed:yes
+ana: /decision record "Meet {round} times less" yesterday present:"{attendees}"
 ana: /rotation create "host {round}" "every tuesday"
 ana: /rotation assign {turn} @voter1 reason:"A swap"
 newcomer{round}: /member join government
@@ -96,7 +96,7 @@ async def measure_changes(world: World, members: int, round_number: int) -> Asyn
         "round": round_number,
         "later": 8 + round_number,
         "busy": 3 + round_number,  # They have had action items every week.
-        "items": " | ".join(f"Draft part {part}, @voter2, tomorrow" for part in range(IMPORTED_ITEMS)),
+        "items": " | ".join(f"Draft part {round_number}.{part}, @voter2, tomorrow" for part in range(IMPORTED_ITEMS)),
         "attendees": " | ".join(f"@{format_voter_name(number)}" for number in range(members // 2, members - 1)),
     }
     for line in _CHANGES.strip().splitlines():

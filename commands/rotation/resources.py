@@ -27,7 +27,7 @@ from commands.rotation.views import labels, notices, overview
 from storage.groups.tables import Participant
 from storage.members import memberships
 from storage.members.references import get_stakeholder_group_refs
-from storage.rotation import turns
+from storage.rotation import rotations, turns
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import AssigneeStatus, Turn, TurnStatus
 
@@ -71,10 +71,11 @@ def list_current_turns(ctx: Context, command: commands.ShowRotation) -> schemas.
 
 def list_turns(ctx: Context, command: commands.ShowRotation, filters: Filters) -> CursorPage[schemas.Turn]:
     """List the past and planned turns of all rotations, earliest first."""
-    visible = turns.list_ending_after(ctx.tx, ctx.group.id, ctx.visible_since)
-    following = list_after_cursor(visible, filters.cursor, lambda turn: turn.number)
-    rows = [turn for turn in following if turn.state != TurnStatus.CANCELLED and _is_visible(ctx, turn)]
-    items = _convert_turns(ctx, rows[: PAGE_SIZE + 1])
+    visible = [rotation.id for rotation in rotations.list_rotations(ctx.tx, ctx.group.id) if _is_visible(ctx, rotation)]
+    following = list_after_cursor(
+        turns.list_numbers_ending_after(ctx.tx, visible, ctx.visible_since), filters.cursor, int
+    )
+    items = _convert_turns(ctx, turns.list_by_numbers(ctx.tx, ctx.group.id, following[: PAGE_SIZE + 1]))
     return CursorPage[schemas.Turn].from_items(items, lambda turn: turn.id.removeprefix("T-"))
 
 
@@ -90,8 +91,8 @@ def get_turn(ctx: Context, command: commands.ShowRotation, key: schemas.TurnKey)
     return _convert_turns(ctx, [turn], plans.load_state(ctx, turn.rotation))[0]
 
 
-def _is_visible(ctx: Context, turn: Turn) -> bool:
-    return entities.get_public_visibility_cutoff_time(turn) >= ctx.visible_since
+def _is_visible(ctx: Context, entity: Rotation | Turn) -> bool:
+    return entities.get_public_visibility_cutoff_time(entity) >= ctx.visible_since
 
 
 def _to_schema(

@@ -3,7 +3,7 @@
 A former holder keeps a row that says why they lost the turn. Only assignments that nobody was told of are deleted.
 """
 
-from collections.abc import Hashable
+from collections.abc import Collection, Hashable
 from datetime import datetime
 from enum import StrEnum
 from itertools import pairwise
@@ -319,6 +319,19 @@ _ENDING_AFTER = _TURNS.where(col(Turn.group_id) == sa.bindparam("group_id"), col
 def list_ending_after(session: Session, group_id: int, now: datetime) -> list[Turn]:
     """List a group's turns that end after a given time, including cancelled ones."""
     return _list_turns(session, _ENDING_AFTER, group_id=group_id, at=now)
+
+
+def list_numbers_ending_after(session: Session, rotation_ids: Collection[int], since: datetime) -> list[int]:
+    """List the numbers of some rotations' turns that end after a time and are not cancelled, earliest first."""
+    query = _TURNS.with_only_columns(col(Turn.number)).where(
+        col(Turn.rotation_id).in_(rotation_ids), col(Turn.ends_at) > since, col(Turn.state) != TurnStatus.CANCELLED
+    )
+    return list(session.scalars(query))
+
+
+def list_by_numbers(session: Session, group_id: int, numbers: Collection[int]) -> list[Turn]:
+    """List a group's turns with some numbers, earliest first."""
+    return list(session.exec(_OF_GROUP.where(col(Turn.number).in_(numbers)), params={"group_id": group_id}).unique())
 
 
 _RUNNING = _TURNS.where(col(Turn.group_id) == sa.bindparam("group_id"), col(Turn.state) == TurnStatus.RUNNING)

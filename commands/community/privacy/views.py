@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Sequence
 from functools import partial
+from itertools import groupby
 from typing import Any
 
 from bot.blocks import Block, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, StatusLine, Tone
@@ -89,8 +90,8 @@ def make_export_file(
     if omits_forms:
         notes.append(format_plain_text(UNSENT_FORMS_OMITTED_NOTE.text, locale))
     rows: dict[str, list[Any]] = {format_plain_text(Text("About this export"), locale): notes}
-    for record in records:
-        rows.setdefault(format_plain_text(record.title, locale), []).append(json.loads(record.values_json))
+    for title, alike in groupby(records, key=lambda record: record.title):
+        rows.setdefault(format_plain_text(title, locale), []).extend(json.loads(row.values_json) for row in alike)
     caption: tuple[Block, ...] = (Heading(Text("Export my data")), *header)
     return Attachment("my-data.json", json.dumps(rows, ensure_ascii=False, indent=2), caption)
 

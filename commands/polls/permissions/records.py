@@ -6,6 +6,7 @@ from bot.errors import CommandError
 from bot.framework.feature import passes_guard
 from bot.i18n import Text
 from commands.common.context import Context
+from commands.polls.domain.events import approved_minutes_hook
 from commands.polls.selectors.attendees import get_standing_attendees
 from commands.polls.selectors.records import find_meeting_of
 from storage.polls import agreements
@@ -28,12 +29,17 @@ def require_can_deny_attendance(ctx: Context, poll: Poll) -> None:
     Raises:
         CommandError: They are not listed, or the record is final and has no draft minutes.
     """
-    if not is_listed(ctx, poll):
+    # Approved minutes come first, because a menu checks every recent record, and the rest reads its whole attendance.
+    is_final = poll.state == PollStatus.CLOSED and _has_approved_minutes(ctx, poll)
+    if not is_final and not is_listed(ctx, poll):
         raise CommandError(Text("{id} does not list you as present.", id=poll.short_id))
-    if poll.state != PollStatus.OPEN:
-        meeting = find_meeting_of(ctx.registry, ctx.tx, poll)
-        if meeting is None or meeting.has_approved_minutes:
-            raise CommandError(Text("This record is final, so its list stays. Ask a facilitator to edit the record."))
+    if is_final or (poll.state != PollStatus.OPEN and find_meeting_of(ctx.registry, ctx.tx, poll) is None):
+        raise CommandError(Text("This record is final, so its list stays. Ask a facilitator to edit the record."))
+
+
+def _has_approved_minutes(ctx: Context, poll: Poll) -> bool:
+    is_approved = ctx.registry.find_hook(approved_minutes_hook)
+    return bool(is_approved and poll.meeting_number and is_approved(ctx.tx, poll.group_id, poll.meeting_number))
 
 
 def can_deny_attendance(ctx: Context, poll: Poll) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import islice
 
 from bot.contracts.form_fields import Suggestion
 from bot.contracts.interactions import SystemActor
@@ -74,13 +75,12 @@ def suggest_polls(ctx: Context, raw: str, is_suitable: SuggestionFilter) -> Sequ
         or query in normalize_name(poll.question)
     ]
     own = get_listed_voters(ctx, matches)
-    matches = [poll for poll in matches if is_suitable(poll)]
     matches.sort(
         key=lambda poll: (poll.state != PollStatus.OPEN, own[poll.id] is None or has_voted(own[poll.id]), -poll.number)
     )
     return [
         Suggestion(poll.short_id, lists.format_poll_suggestion(poll, own[poll.id]))
-        for poll in matches[:MAX_MENU_OPTIONS]
+        for poll in islice(filter(is_suitable, matches), MAX_MENU_OPTIONS)
     ]
 
 
