@@ -112,7 +112,7 @@ def _add_shared_responses(
     in_polls = col(Objection.poll_id).in_({comment.poll_id for comment in comments})
     subjects = select(make_short_id_expression(Objection, "O")).where(in_polls)
     latest = select(col(Objection.response_seq)).where(in_polls)
-    # Quotes within texts are escaped, so this matches only the fact. Up to 0.7.2 it omitted identical comments.
+    # Quotes within texts are escaped, so this matches only the fact. Some entries omit identical comments.
     is_shared = col(AuditEntry.body).contains('"others":[') | col(AuditEntry.seq).in_(latest)
     conditions = col(AuditEntry.subject).in_(subjects), is_shared
     responses = history.list_events(session, comments[0].group_id, [ObjectionAudit.RESPONDED], *conditions)

@@ -24,7 +24,7 @@ def run_due_meeting_transition(ctx: Context, meeting: Meeting) -> None:
     if group.status is GroupStatus.CLOSED:
         return
     if meeting.state == MeetingStatus.PLANNED and meeting.starts_at != meeting.occurrence_at:
-        series.plan_next_dates(ctx, group)  # An upgrade asks for this, because a move used to drop the next date.
+        series.plan_next_dates(ctx, group)  # A stored series can lack the date that follows a moved meeting.
     due = timing.find_next_status_transition_time(meeting)
     if due is None or due > ctx.now:
         return

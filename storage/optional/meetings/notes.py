@@ -32,7 +32,7 @@ class MinuteNote(Model, table=True):
     struck_seq: int | None = None
     """The audit entry with who struck it, and why. None while it stands."""
     is_withdrawn: bool = False
-    """Whether it was struck without a mark in the minutes, as **Undo** of a write-up did up to version 0.7.2."""
+    """Whether it was struck without a mark in the minutes. Only stored notes have this, from an undone write-up."""
 
 
 class NoteEntry(NamedTuple):
