@@ -51,8 +51,7 @@ async def test_declined_nomination_leaves_no_trace_after_the_call(world: World, 
     await open_nominations(ana, role="facilitator")
     await ben.send('/election nominate @chi "She listens."')
     await world.advance(minutes=2)
-    await chi.send("/election withdraw P-2")
-    (notice,) = (await world.advance(minutes=2)).list_dms("ben")
+    (notice,) = (await chi.send("/election withdraw P-2")).list_dms("ben")
     assert "Nomination declined" in notice
     assert "By chi." in notice
     assert "already been nominated" in await read_refusal(ben, "/election nominate @chi")
@@ -80,8 +79,7 @@ async def test_database_does_not_name_a_nominator_while_the_call_is_open(site: S
     await ben.send('/election nominate @chi "She listens."')
     (request,) = (await world.advance(minutes=2)).list_dms("chi")
     assert "She listens." in request
-    await chi.send("/election withdraw P-1")
-    (notice,) = (await world.advance(minutes=2)).list_dms("ben")
+    (notice,) = (await chi.send("/election withdraw P-1")).list_dms("ben")
     assert "By chi." in notice
     await world.app.scheduler.purge_expired()
 
