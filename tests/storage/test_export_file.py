@@ -167,6 +167,16 @@ def test_only_an_authenticated_export_without_triggers_is_migrated(
     assert MALFORMED in run_import(tmp_path / "signed.db", original.key)[1]
 
 
+def test_deep_json_is_refused_when_a_migration_reads_it(
+    original: Export, tmp_path: Path, run_import: RunImport, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    edit_and_sign(original, tmp_path / "signed.db", "UPDATE audit_entry SET body = printf('%.100000c', '[')")
+    assert run_import(tmp_path / "signed.db", original.key)[0] == 1
+    body = "op.get_bind().exec_driver_sql('SELECT body FROM audit_entry').scalar()"
+    add_migration(tmp_path, monkeypatch, f" import json; from alembic import op; json.loads({body})")
+    assert "nested more than 64 levels" in run_import(tmp_path / "signed.db", original.key)[1]
+
+
 def test_disguised_virtual_table_is_refused(original: Export, tmp_path: Path, run_import: RunImport) -> None:
     row = "'table', 'cups', 'cups', 2, 'CREATE VIRTUAL TABLE cups USING fts5(name)'"
     edit_export(original, tmp_path / "signed.db", "VACUUM")
