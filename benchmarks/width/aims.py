@@ -12,13 +12,13 @@ from benchmarks.width.costs import Cost
 
 MAX_VOTES: Final = 30
 MAX_WRITE_VOTES: Final = 40
-EXCEPTIONS: Final = {
+_EXCEPTIONS: Final = {
     "erasure": (r"/privacy erase", 60),
     "audit": (r"GET .*/audit\b.*", MAX_VOTES),
     "write_up": (r"/minutes write", 50),
     "action_import": (r"/action import", 60),
     "group_files": (r"GET /\{group\}\.(json|csv|ics)\b.*", 60),
-    "export": (r"convenor export", 2_000),
+    "export": (r"convenor export", 2_000),  # 14 seconds, if a vote takes 7 ms.
     "whole_history": (r"GET .*/record\.json.*|/audit verify|/privacy export|convenor .*", None),
     "jobs": (r"jobs .*", None),
 }
@@ -27,7 +27,7 @@ EXCEPTIONS: Final = {
 
 def find_aim(cost: Cost) -> tuple[str, int | None]:
     """Return the name of an operation's aim, and its number of votes."""
-    for name, (pattern, votes) in EXCEPTIONS.items():
+    for name, (pattern, votes) in _EXCEPTIONS.items():
         if re.fullmatch(pattern, cost.operation):
             return name, votes
     return "other", MAX_VOTES

@@ -117,7 +117,7 @@ async def measure_changes(world: World, members: int, round_number: int) -> Asyn
 async def measure_days(world: World, days: int) -> AsyncIterator[Cost]:
     """Yield the cost of each day's jobs, in which polls close, a meeting begins and digests are sent."""
     for _ in range(days):
-        with measure(f"jobs until {world.now + timedelta(days=1):%A}") as cost:
+        with measure(f"jobs until {world.now + timedelta(days=1):%a %d %b}") as cost:
             await world.advance(days=1)
         yield cost
 

@@ -1,6 +1,7 @@
 """Time every operation in a copy of each seeded group.
 
-To time some operations in one group: `python -m benchmarks.width.run large "^GET .*/polls"`.
+To time some operations in one group: `python -m benchmarks.width.run large "^GET .*/polls"`. The patterns
+"changes" and "jobs" select the chat commands that write, and the jobs of the following days.
 """
 
 from __future__ import annotations
@@ -28,8 +29,8 @@ from benchmarks.width.seeding import CACHE_FOLDER, LARGE, SMALL, GroupSize, copy
 from bot.app.process import tune_garbage_collector
 from tests.support.web.site import Site, open_site
 
-DAYS: Final = 5
-"""The time in which the open polls close."""
+DAYS: Final = 7
+"""The time in which the open polls close, and then the election."""
 
 
 def run_benchmark(sizes: tuple[GroupSize, ...] = (SMALL, LARGE), pattern: str = "") -> Iterator[Measurement]:
@@ -82,7 +83,7 @@ async def _measure_site(
             firsts = [cost async for cost in chat.measure_changes(site.world, size.members, 1)]
             again = [cost async for cost in chat.measure_changes(site.world, size.members, 2)]
             costs += [replace(cost, first_seconds=first.seconds) for first, cost in zip(firsts, again, strict=True)]
-        if is_chosen("jobs"):
+        if is_chosen("jobs") or is_chosen("convenor export"):  # An open secret ballot prevents an export.
             costs += [cost async for cost in chat.measure_days(site.world, DAYS)]
         if is_chosen("convenor verify"):
             record = await site.make_client().get(f"/{SLUG}/record.json")

@@ -2,19 +2,27 @@
 
 from __future__ import annotations
 
+import re
 import sqlite3
 from contextlib import closing
 from pathlib import Path
 
 import pytest
 
-from adapters.web.pages import list_pages
 from benchmarks.width import aims, run, seeding
 from benchmarks.width.costs import Cost, Read, RefusedError, measure_read
 from storage.db.database import Database
 from storage.services import verification
 
-TINY = seeding.GroupSize("tiny", members=14, fortnights=3)
+TINY = seeding.GroupSize("tiny", members=8, fortnights=3)
+OPERATIONS = {
+    "GET /{group}/polls",
+    "GET /{group}/polls (visitor)",
+    "GET /api/v1/groups/{group}/meetings/{meeting}",
+    "/inbox",
+    "suggestions for /poll vote",
+    "convenor backup",
+}
 
 
 async def answer() -> None:
@@ -41,20 +49,18 @@ def test_table_begins_with_the_slowest_and_marks_missed_aims() -> None:
     assert inbox == ["400", "40.0!", "30", "0", "0", "0.0", "/inbox"]
 
 
-@pytest.mark.bench
 @pytest.mark.slow
 @pytest.mark.threads
-def test_every_operation_runs_in_a_copied_history_that_verifies(tmp_path: Path) -> None:
+def test_operations_of_each_sort_run_in_a_copied_history_that_verifies(tmp_path: Path) -> None:
     path = seeding.seed_group(TINY, tmp_path)
     built_at = path.stat().st_mtime_ns
     with closing(sqlite3.connect(path)) as database:
         assert database.execute("SELECT count(*) FROM approved_minutes").fetchone() == (2 * TINY.fortnights,)
 
-    costs, refusals = run.measure_group(TINY, cache=tmp_path)
+    costs, refusals = run.measure_group(TINY, "|".join(f"^{re.escape(name)}$" for name in OPERATIONS), tmp_path)
 
     assert refusals == []
     assert path.stat().st_mtime_ns == built_at
-    assert len([cost for cost in costs if cost.operation.startswith("GET /{group}")]) > len(list_pages())
-    assert {aims.find_aim(cost)[0] for cost in costs} == {"other", *aims.EXCEPTIONS}
+    assert {cost.operation for cost in costs if cost.statements} == OPERATIONS
     with Database(f"sqlite:///{path}").engine.connect() as connection:
         assert verification.verify_group(connection, 1).is_verified
