@@ -3,19 +3,23 @@
 Times are written in UTC, so that clients need no time zone definitions and show them in local time. An
 entity keeps its UID, and SEQUENCE increases with each change. A cancelled event remains in the file as
 CANCELLED, so that calendars that already have it remove it.
+
+The library escapes and folds the lines. Its tree of components would take several times as long for a group's history.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from datetime import UTC, timedelta
+from collections.abc import Iterable, Iterator
+from datetime import UTC, datetime
 from email.headerregistry import Address
 from typing import Final
 
-from icalendar import Calendar, Event, vText
+from icalendar import Parameters, vCalAddress, vText
+from icalendar.parser import Contentline
 
 from bot.contracts.calendar_event import CalendarEvent
 from bot.contracts.interactions import UserLocale
+from bot.dates.units import DAY
 from bot.i18n import Text, join_and
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.user_input import sanitize_text
@@ -23,6 +27,8 @@ from bot.rendering.user_input import sanitize_text
 _PRODUCT_ID: Final = "-//Convenor//Working groups//EN"
 _UID_DOMAIN: Final = "convenor"
 """The part of a UID after the @. The part before it is already globally unique."""
+_MAX_LINE_BYTES: Final = 74
+"""The library folds longer lines."""
 
 
 def render_calendar(events: Iterable[CalendarEvent], name: str, locale: UserLocale, group_url: str = "") -> bytes:
@@ -30,15 +36,11 @@ def render_calendar(events: Iterable[CalendarEvent], name: str, locale: UserLoca
 
     With `group_url`, the absolute URL of the group's page, each event links to its own page.
     """
-    calendar = Calendar(prodid=_PRODUCT_ID, version="2.0")
-    display_name = vText(" ".join(sanitize_text(name).split()))
-    calendar.add("name", display_name)
-    calendar.add("x-wr-calname", display_name)
-    calendar.add("x-wr-timezone", locale.timezone)
+    display_name = _escape(" ".join(sanitize_text(name).split()))
+    lines = [f"NAME:{display_name}", f"X-WR-CALNAME:{display_name}", f"X-WR-TIMEZONE:{_escape(locale.timezone)}"]
     for event in sorted(events, key=lambda event: (event.starts_at, event.uid)):
-        calendar.add_component(_make_component(event, locale, group_url))
-    content: bytes = calendar.to_ical()
-    return content
+        lines += _list_event_lines(event, locale, group_url)
+    return _make_file(lines)
 
 
 def render_event_message(
@@ -50,40 +52,65 @@ def render_event_message(
     name, for which Outlook would create a calendar.
     """
     method = "CANCEL" if event.is_canceled else "PUBLISH"
-    component = _make_component(event, locale, group_url)
-    component.add("organizer", f"mailto:{organizer.addr_spec}", parameters={"CN": organizer.display_name})
-    calendar = Calendar(prodid=_PRODUCT_ID, version="2.0", method=method)
-    calendar.add_component(component)
-    return method, calendar.to_ical()
+    sender = Contentline.from_parts(
+        "ORGANIZER", Parameters(CN=organizer.display_name), vCalAddress(f"mailto:{organizer.addr_spec}")
+    )
+    return method, _make_file([f"METHOD:{method}", *_list_event_lines(event, locale, group_url, sender)])
 
 
-def _make_component(event: CalendarEvent, locale: UserLocale, group_url: str) -> Event:
-    component = Event()
-    component.add("uid", f"{event.uid}@{_UID_DOMAIN}")
-    component.add("sequence", event.sequence)
-    component.add("dtstamp", event.updated_at.astimezone(UTC))
-    component.add("last-modified", event.updated_at.astimezone(UTC))
+def _list_event_lines(event: CalendarEvent, locale: UserLocale, group_url: str, organizer: str = "") -> Iterator[str]:
+    yield "BEGIN:VEVENT"
+    yield f"SUMMARY:{_escape(format_plain_text(event.title, locale))}"
     if event.is_all_day:
-        component.add("dtstart", event.starts_at.astimezone(UTC).date())
-        component.add("dtend", (event.ends_at or event.starts_at).astimezone(UTC).date() + timedelta(days=1))
+        yield f"DTSTART;VALUE=DATE:{_format_day(event.starts_at)}"
+        yield f"DTEND;VALUE=DATE:{_format_day((event.ends_at or event.starts_at).astimezone(UTC) + DAY)}"
     else:
-        component.add("dtstart", event.starts_at.astimezone(UTC))
+        yield f"DTSTART:{_format_time(event.starts_at)}"
         if event.ends_at is not None:
-            component.add("dtend", event.ends_at.astimezone(UTC))
-    component.add("summary", format_plain_text(event.title, locale))
-    lines = []
+            yield f"DTEND:{_format_time(event.ends_at)}"
+    updated_at = _format_time(event.updated_at)
+    yield f"DTSTAMP:{updated_at}"
+    yield f"UID:{_escape(event.uid)}@{_UID_DOMAIN}"
+    yield f"SEQUENCE:{event.sequence}"
+    url = f"{group_url}/{event.short_id}" if group_url and event.short_id else ""
+    description = []
     if event.attendee_names:  # ATTENDEE would need addresses, and sends invitations.
         people = Text("People involved: {people}.", people=join_and(*event.attendee_names))
-        lines.append(format_plain_text(people, locale))
-    if group_url and event.short_id:
-        url = f"{group_url}/{event.short_id}"
-        component.add("url", url)
-        lines.append(url)  # Google Calendar and Outlook do not show the URL property.
-    if lines:
-        component.add("description", "\n".join(lines))
-    component.add("status", "CANCELLED" if event.is_canceled else "CONFIRMED")
-    # Meetings block time in a calendar, but deadlines and rotation turns do not.
-    component.add("transp", "OPAQUE" if event.is_busy else "TRANSPARENT")
+        description.append(format_plain_text(people, locale))
+    if url:
+        description.append(url)  # Google Calendar and Outlook do not show the URL property.
+    if description:
+        yield "DESCRIPTION:" + _escape("\n".join(description))
+    yield f"LAST-MODIFIED:{updated_at}"
     if event.location:
-        component.add("location", vText(sanitize_text(event.location)))
-    return component
+        yield f"LOCATION:{_escape(sanitize_text(event.location))}"
+    if organizer:
+        yield organizer
+    yield "STATUS:CANCELLED" if event.is_canceled else "STATUS:CONFIRMED"
+    # Meetings block time in a calendar, but deadlines and rotation turns do not.
+    yield "TRANSP:OPAQUE" if event.is_busy else "TRANSP:TRANSPARENT"
+    if url:
+        yield f"URL:{url}"
+    yield "END:VEVENT"
+
+
+def _escape(text: str) -> str:
+    return vText(text).to_ical().decode()
+
+
+def _format_time(instant: datetime) -> str:
+    return f"{instant.astimezone(UTC):%Y%m%dT%H%M%SZ}"
+
+
+def _format_day(instant: datetime) -> str:
+    return f"{instant.astimezone(UTC):%Y%m%d}"
+
+
+def _make_file(lines: Iterable[str]) -> bytes:
+    content = ("BEGIN:VCALENDAR", "VERSION:2.0", f"PRODID:{_PRODUCT_ID}", *lines, "END:VCALENDAR", "")
+    return b"\r\n".join(map(_fold, content))
+
+
+def _fold(line: str) -> bytes:
+    encoded = line.encode()
+    return encoded if len(encoded) <= _MAX_LINE_BYTES else bytes(Contentline(line).to_ical())

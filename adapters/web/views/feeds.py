@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import csv
-import json
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from io import StringIO
@@ -11,6 +10,7 @@ from typing import Final, get_args
 from xml.etree import ElementTree as ET
 
 from fastapi import Response
+from pydantic_core import to_json
 
 from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import get_timezone
@@ -58,7 +58,7 @@ def _get_item_schema(schema: type[Schema]) -> type[Schema]:
 def render_page_file(extension: str, models: Mapping[str, Schema | None], source: FeedSource) -> Response:
     """Render a page's read models as JSON, or its first one in another format of `list_extensions`."""
     if extension == "json":
-        return _render_json(source, {name: model and model.model_dump(mode="json") for name, model in models.items()})
+        return _render_json(source, models)
     main = next(iter(models.values()))
     if isinstance(main, Tabular):
         return _render_csv(([*map(remove_isolates, row)] for row in main.to_rows()), source)
@@ -74,8 +74,7 @@ def render_page_file(extension: str, models: Mapping[str, Schema | None], source
 def render_group_file(extension: str, lists: Mapping[str, Sequence[Listable]], source: FeedSource) -> Response:
     """Render several of a group's lists as one Atom, CSV or JSON file. The CSV file has the columns of them all."""
     if extension == "json":
-        content = {name: [item.model_dump(mode="json") for item in items] for name, items in lists.items()}
-        return _render_json(source, {**content, "continued_at": source.continuation_urls})
+        return _render_json(source, {**lists, "continued_at": source.continuation_urls})
     all_items = [item for items in lists.values() for item in items]
     if extension == "atom":
         return _render_atom([item.to_feed_entry() for item in all_items], source)
@@ -90,7 +89,7 @@ def _render_json(source: FeedSource, content: Mapping[str, object]) -> Response:
         "language": source.locale.language,
         **content,
     }
-    return Response(json.dumps(document, ensure_ascii=False, indent=1).encode(), media_type=JSON_CONTENT_TYPE)
+    return Response(to_json(document, indent=1, by_alias=False), media_type=JSON_CONTENT_TYPE)
 
 
 def _render_items(columns: Sequence[str], items: Iterable[Exportable], source: FeedSource) -> Response:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
+from email.headerregistry import Address
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -11,8 +12,8 @@ from icalendar.cal import Component
 
 from bot.contracts.calendar_event import CalendarEvent
 from bot.contracts.interactions import UserLocale
-from bot.i18n import Code, Text
-from bot.rendering.icalendar import render_calendar
+from bot.i18n import Code, Text, verbatim_text
+from bot.rendering.icalendar import render_calendar, render_event_message
 
 NOW = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 
@@ -101,3 +102,17 @@ def test_long_lines_are_folded() -> None:
     content = render_calendar([make_event(title=Text("{long}", long="é" * 300))], "T", UserLocale())
     assert all(len(line) <= 75 for line in content.split(b"\r\n"))
     assert content.endswith(b"END:VCALENDAR\r\n")
+
+
+@pytest.mark.parametrize("text", ["a" * 66, "a" * 67, "é" * 34, 'Tea; "milk", C:\\cups\r\nEND:VEVENT ' * 4])
+@pytest.mark.parametrize("is_all_day", [True, False])
+def test_files_are_what_the_library_would_write(text: str, *, is_all_day: bool) -> None:
+    event = make_event(
+        title=verbatim_text(text), location=text, attendee_names=(text,), short_id="M-1", is_all_day=is_all_day
+    )
+    locale, url = UserLocale("en"), "https://example.org/tea"
+    _, message = render_event_message(event, Address('Tea, "Ltd"', "tea", "example.org"), locale, url)
+    for content in (render_calendar([event], "Tea; milk", locale, url), message):
+        parsed = Calendar.from_ical(content)
+        assert parsed.to_ical() == content
+        assert get_only_event(parsed)["SUMMARY"] == text.replace("\r", "")
