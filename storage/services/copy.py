@@ -6,15 +6,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing
+from dataclasses import dataclass
+from operator import itemgetter
 from typing import Any
 
 import sqlalchemy as sa
 from sqlmodel import col, func, select
 
 from bot.frozen import frozen
-from storage.db.base import PydanticJson
+from storage.audit import AuditEntry
+from storage.db.base import PydanticJson, get_table
 from storage.db.database import (
     INCOMPLETE_COPY_TABLE,
     Database,
@@ -51,6 +54,25 @@ class CopyResult:
     row_count: int
     group_count: int
     audit_entry_count: int
+
+
+@dataclass(slots=True)
+class _CopyProgress:
+    """The progress of a copy, in which each audit entry counts once more when it is verified."""
+
+    on_progress: ProgressCallback
+    entry_count: int
+    row_count: int = 0
+    verified_count: int = 0
+
+    def report_copied(self, done: int, total: int) -> None:
+        self.row_count = total
+        self.on_progress(done, total + self.entry_count)
+
+    def report_verified(self, count: int) -> None:
+        if count != self.verified_count:
+            self.verified_count = count
+            self.on_progress(self.row_count + count, self.row_count + self.entry_count)
 
 
 def _keep_row(table: sa.Table, row: Row) -> Iterable[Row]:
@@ -107,8 +129,10 @@ def copy_into_empty_database(
         _mark_target(target)
         with target.begin_schema_change() as writer:
             create_schema(writer)
-            row_count = copy_rows(reader, writer, selection, on_progress, transform)
-            logs = require_verified_groups(writer, "Nothing was copied. Compare the source with its last backup.")
+            progress = _CopyProgress(on_progress, _count_rows(reader, selection[get_table(AuditEntry)].subquery()))
+            row_count = copy_rows(reader, writer, selection, progress.report_copied, transform)
+            consequence = "Nothing was copied. Compare the source with its last backup."
+            logs = require_verified_groups(writer, consequence, progress.report_verified)
             result = CopyResult(row_count, len(logs), sum(log.entry_count for log in logs))
             verify(result)
             _MARKER.drop(writer)
@@ -247,13 +271,13 @@ def _copy_table(
 ) -> Iterator[tuple[int, int]]:
     """Copy one table, and yield the numbers of rows that were read and written in each batch."""
     own_references = [key for key in table.foreign_keys if key.column.table is table]
-    insert = sa.insert(sa.table(table.name, *(sa.column(column.name, _get_copy_type(column)) for column in table.c)))
     postponed: list[sa.Update] = []
     # Key order also keeps the order in which secret ballots were cast out of the copy.
     ordered = query.order_by(*table.primary_key).execution_options(yield_per=COPY_BATCH_SIZE)
     with source.execute(ordered) as result:
-        for batch in result.mappings().partitions():
-            rows = [stored for row in batch for stored in transform(table, dict(row))]
+        names = list(result.keys())
+        for batch in result.partitions():
+            rows = [stored for row in batch for stored in transform(table, dict(zip(names, row, strict=True)))]
             for key in own_references:
                 # A reference to a later row of the same table can be stored only once that row exists.
                 for row in rows:
@@ -263,10 +287,24 @@ def _copy_table(
                         postponed.append(sa.update(table).where(key.column == own_id).values({key.parent: other_id}))
                         row[key.parent.name] = None
             if rows:
-                target.execute(insert, rows)
+                _insert_rows(target, table, rows)
             yield len(batch), len(rows)
     for update in postponed:
         target.execute(update)
+
+
+def _insert_rows(target: sa.Connection, table: sa.Table, rows: Sequence[Row]) -> None:
+    """Insert rows through the driver. Converting them by column takes a third of the time of `sa.insert`."""
+    dialect = target.dialect
+    columns = []
+    for column in table.c:
+        values = map(itemgetter(column.name), rows)
+        convert = _get_copy_type(column).dialect_impl(dialect).bind_processor(dialect)
+        columns.append(map(convert, values) if convert else values)
+    names = ", ".join(map(dialect.identifier_preparer.format_column, table.c))
+    marks = ", ".join("?" if dialect.name == "sqlite" else "%s" for _ in table.c)
+    statement = f"INSERT INTO {_quote_table_name(target, table)} ({names}) VALUES ({marks})"  # noqa: S608 - our names
+    target.exec_driver_sql(statement, list(zip(*columns, strict=True)))
 
 
 def _copy_id_counter(source: sa.Connection, target: sa.Connection, table: sa.Table) -> None:

@@ -54,6 +54,8 @@ _FINAL_TABLE_NAMES: Final = frozenset(
 )
 """The tables whose rows are final once their poll has closed. Their keys begin with the poll's id."""
 
+_WITHDRAWING_KINDS: Final = (PollAudit.RESULT_WITHDRAWN, PollAudit.TIME_WITHDRAWN, PollAudit.TIME_CHANGED)
+
 _Values = Mapping[str, LoggedValue]
 _Query = sa.Select[*tuple[Any, ...]]
 _GROUP_ID: Final = sa.bindparam("group_id", type_=sa.Integer)
@@ -77,22 +79,33 @@ class VerificationError(StorageError):
         self.consequence = consequence
 
 
-def require_verified_groups(connection: sa.Connection, consequence: str) -> list[ValidChain]:
+def require_verified_groups(
+    connection: sa.Connection, consequence: str, on_progress: EntryProgress = _ignore_progress
+) -> list[ValidChain]:
     """Verify every group, and return their logs.
 
     Raises:
         VerificationError: A group failed. `consequence` ends the message, and says what to do.
     """
-    reports = list(verify_all_groups(connection))
+    reports = list(verify_all_groups(connection, on_progress))
     if failed := [report for report in reports if not report.is_verified]:
         raise VerificationError(failed, consequence)
     return [report.log for report in reports if isinstance(report.log, ValidChain)]
 
 
-def verify_all_groups(connection: sa.Connection) -> Iterator[VerificationReport]:
-    """Verify every group for the operator, oldest first."""
+def verify_all_groups(
+    connection: sa.Connection, on_progress: EntryProgress = _ignore_progress
+) -> Iterator[VerificationReport]:
+    """Verify every group for the operator, oldest first. Progress counts the entries of them all."""
+    earlier_count = 0
+
+    def report_progress(entry_count: int) -> None:
+        on_progress(earlier_count + entry_count)
+
     for group_id in connection.scalars(sa.select(_GROUP_TABLE.c.id).order_by(_GROUP_TABLE.c.id)).all():
-        yield verify_group(connection, group_id, is_for_operator=True)
+        report = verify_group(connection, group_id, is_for_operator=True, on_progress=report_progress)
+        earlier_count += report.log.entry_count if isinstance(report.log, ValidChain) else 0
+        yield report
 
 
 def verify_group(
@@ -132,8 +145,8 @@ def _select_raw(columns: Iterable[sa.Column[Any]], *conditions: sa.ColumnElement
 def _read_rows(connection: sa.Connection, query: _Query, **params: int) -> Generator[dict[str, Any], None, None]:
     with connection.execute(query, params) as rows:
         names = list(rows.keys())
-        for row in rows.yield_per(audit.READ_BATCH_SIZE):
-            yield dict(zip(names, row, strict=True))
+        for batch in rows.partitions(audit.READ_BATCH_SIZE):
+            yield from [dict(zip(names, row, strict=True)) for row in batch]
 
 
 def _quote_value(value: object) -> str:
@@ -200,7 +213,7 @@ def _replay_entry(entry: Mapping[str, Any], logged: _LoggedRows) -> bool:
             "subject": entry["subject"],
             "changes": audit_chain.hash_entry(entry["changes"]) if entry["changes"] else "",
         }
-        if any(body.get(name, "") != value for name, value in columns.items()):
+        if {name: body.get(name, "") for name in columns} != columns:
             return False
         changes = row_changes.parse_changes(entry["changes"]) if entry["changes"] else []
     except (ValueError, TypeError, AttributeError, RecursionError):
@@ -214,7 +227,7 @@ def _find_changed_personal_value(
 ) -> AuditLogDamage | None:
     """Return the first personal value that does not match its hash. One that is missing counts as erased."""
     with connection.execute(_LATER_PERSONAL_VALUES, {"group_id": group_id, "after": after}) as rows:
-        for seq, field, salt, value, body in map(list, rows):
+        for seq, field, salt, value, body in rows.yield_per(audit.READ_BATCH_SIZE):
             on_row()
             hashes = json.loads(body).get("personal")
             if not (
@@ -246,32 +259,35 @@ class _LoggedRows:
         """The polls whose result the current transaction has withdrawn or replaced."""
         self.late_changes: list[_LateChange] = []
 
+    def find_tuple(self, audited: AuditedTable, key: RowKey) -> tuple[LoggedValue, ...] | None:
+        """Return a row's values in the order of `column_names`."""
+        return self._rows[audited.table.name].get(key[0], {}).get(key)
+
     def find(self, audited: AuditedTable, key: RowKey) -> _Values | None:
-        row = self._rows[audited.table.name].get(key[0], {}).get(key)
+        row = self.find_tuple(audited, key)
         return None if row is None else dict(zip(audited.column_names, row, strict=True))
 
     def list_keys(self, audited: AuditedTable) -> list[RowKey]:
         return [key for rows in self._rows[audited.table.name].values() for key in rows]
 
     def apply_entry(self, seq: int, body: Mapping[str, Any], changes: Sequence[RowChange]) -> None:
-        if body.get("kind") in (PollAudit.RESULT_WITHDRAWN, PollAudit.TIME_WITHDRAWN, PollAudit.TIME_CHANGED):
+        if body.get("kind") in _WITHDRAWING_KINDS:
             self._withdrawn_short_ids.add(str(body.get("subject")))
+        closed_ids = []
         for change in changes:
             audited = AUDITED_TABLES.get(change.table_name)
             if audited is None:  # The plugin that declared it has been removed.
                 continue
-            if self._is_reopened_informal_poll(audited, change):
+            if self._withdrawn_short_ids and self._is_reopened_informal_poll(audited, change):
                 self._closed_poll_ids.discard(change.key[0])
             is_final = change.table_name in _FINAL_TABLE_NAMES and change.key[0] in self._closed_poll_ids
             if is_final and not (self._is_allowed_after_close(audited, change) or self._is_new_time(audited, change)):
                 self.late_changes.append(_LateChange(seq, audited, change.key))
             self._apply(audited, change)
+            if audited.table is _POLL_TABLE and change.values.get("state") == PollStatus.CLOSED:
+                closed_ids.append(change.key[0])
         # A transaction's changes are logged together, so those that accompany the close are not late.
-        self._closed_poll_ids.update(
-            change.key[0]
-            for change in changes
-            if change.table_name == _POLL_TABLE.name and change.values.get("state") == PollStatus.CLOSED
-        )
+        self._closed_poll_ids.update(closed_ids)
         if changes:
             self._withdrawn_short_ids.clear()
 
@@ -304,7 +320,7 @@ class _LoggedRows:
         # An update of a row that somebody planted does not make the log vouch for it.
         if earlier is not None and len(change.key) == len(audited.key_names):
             values = map({**earlier, **change.values}.get, audited.column_names)
-            rows[change.key] = tuple(intern(value) if isinstance(value, str) else value for value in values)
+            rows[change.key] = tuple([intern(value) if type(value) is str else value for value in values])
 
     def _is_allowed_after_close(self, audited: AuditedTable, change: RowChange) -> bool:
         """Return whether a change is one of those that an erasure makes."""
@@ -401,32 +417,36 @@ class _Comparison:
             self._on_row()
             key = audited.get_key(stored)
             unseen_keys.discard(key)
-            logged = self._logged.find(audited, key)
-            if logged is not None:
-                self._compare_row(audited, key, stored, logged)
-            elif row := self._count_unmatched_row(audited, key, stored):
-                self.differences.append(Text("{row}: it is stored, but the audit log does not have it.", row=row))
+            logged = self._logged.find_tuple(audited, key)
+            if logged is None:
+                if row := self._count_unmatched_row(audited, key, stored):
+                    self.differences.append(Text("{row}: it is stored, but the audit log does not have it.", row=row))
+                continue
+            for name, logged_value in zip(audited.column_names, logged, strict=True):
+                if (value := audited.make_logged_value(stored, name)) != logged_value:
+                    self._report_column(audited, stored, name, value, logged_value)
         for key in sorted(unseen_keys):
             if row := self._count_unmatched_row(audited, key, {}):
                 self.differences.append(Text("{row}: the audit log has it, but it is no longer stored.", row=row))
 
-    def _compare_row(self, audited: AuditedTable, key: RowKey, stored: Mapping[str, Any], logged: _Values) -> None:
-        for name in audited.column_names:
-            value = audited.make_logged_value(stored, name)
-            if value == logged[name] or not (row := self._count_difference(audited, key, stored)):
-                continue
-            # Other values are hashes, numbers that mean nothing to a reader, or not for every member to see.
-            if isinstance(audited.table.c[name].type, sa.Enum) and value and logged[name]:
-                text = Text(
-                    "{row}: {column} is {stored}, but the audit log has {logged}.",
-                    row=row,
-                    column=Code(name),
-                    stored=_quote_value(value),
-                    logged=_quote_value(logged[name]),
-                )
-            else:
-                text = Text("{row}: {column} differs from the audit log.", row=row, column=Code(name))
-            self.differences.append(text)
+    def _report_column(
+        self, audited: AuditedTable, stored: Mapping[str, Any], name: str, value: LoggedValue, logged: LoggedValue
+    ) -> None:
+        row = self._count_difference(audited, audited.get_key(stored), stored)
+        if row is None:
+            return
+        # Other values are hashes, numbers that mean nothing to a reader, or not for every member to see.
+        if isinstance(audited.table.c[name].type, sa.Enum) and value and logged:
+            text = Text(
+                "{row}: {column} is {stored}, but the audit log has {logged}.",
+                row=row,
+                column=Code(name),
+                stored=_quote_value(value),
+                logged=_quote_value(logged),
+            )
+        else:
+            text = Text("{row}: {column} differs from the audit log.", row=row, column=Code(name))
+        self.differences.append(text)
 
     def _count_unmatched_row(self, audited: AuditedTable, key: RowKey, stored: Mapping[str, Any]) -> Text | None:
         if audited.table is _POLL_TABLE:

@@ -72,6 +72,14 @@ def test_round_trip_keeps_every_row_and_id_counter(
     assert add_person(hosted) == add_person(back) == deleted_id + 1
 
 
+def test_progress_goes_on_while_the_copy_is_verified(filled: Database, tmp_path: Path) -> None:
+    steps: list[tuple[int, int]] = []
+    result = copy_database(filled, Database(f"sqlite:///{tmp_path}/copy.db"), lambda *step: steps.append(step))
+    total = result.row_count + result.audit_entry_count
+    assert steps == sorted(steps)
+    assert steps[-result.audit_entry_count :] == [(done + 1, total) for done in range(result.row_count, total)]
+
+
 async def test_open_secret_poll_continues_in_the_copy(empty_database_url: str, tmp_path: Path) -> None:
     world = World(f"sqlite:///{tmp_path}/source.db")
     await world.simulation.open()

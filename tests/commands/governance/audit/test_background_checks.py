@@ -272,12 +272,14 @@ async def test_each_instance_checks_for_itself(world: World) -> None:
 @pytest.mark.threads
 async def test_stopping_abandons_the_check(world: World) -> None:
     await create_long_log(world)
-    with closing(Store(Database(world.url))) as store, pause_before_the_tables() as pause:
+    with (
+        record_statements() as statements,
+        pause_before_the_tables() as pause,
+        closing(Store(Database(world.url))) as store,
+    ):
         checker = await store.read(lambda tx: tx.integrity_checker)
         await store.read(check_group)
         assert await asyncio.to_thread(pause.has_begun.wait, TIMEOUT_SECONDS)
-        with record_statements() as statements:
-            checker.stop()
-            pause.may_end.set()
-            store.close()
-    assert statements == []
+        checker.stop()
+        pause.may_end.set()
+    assert is_comparison(statements[-1])
