@@ -15,7 +15,7 @@ from tests.support.database.statements import record_statements
 
 REPEATS: Final = 3
 MAX_REPEATED_SECONDS: Final = 2
-"""A slower read is timed only once, because compiling and noise hardly matter to it."""
+"""A slower read is timed only once after its first run, because noise hardly matters to it."""
 
 
 class RefusedError(Exception):
@@ -85,6 +85,6 @@ async def measure_read(read: Read) -> Cost | None:
         if read.is_required:
             raise RefusedError("; ".join(refusals[:3]) or "it has no case")
         return None
-    slowest = max([await repeat(cost) for cost in firsts], key=by_seconds)
+    slowest = max([await run(cost.case) for cost in firsts], key=by_seconds)
     costs = sorted([slowest, *[await repeat(slowest) for _ in range(REPEATS - 1)]], key=by_seconds)
     return replace(costs[REPEATS // 2], first_seconds=max(map(by_seconds, firsts)))
