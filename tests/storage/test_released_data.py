@@ -66,10 +66,12 @@ import pytest
 
 from bot.addresses import ChannelRef
 from bot.app.restore import restore_backup, stage_backup
-from bot.contracts.interactions import Form, Request, RequestSource
+from bot.contracts.interactions import Form, Request, RequestSource, UserLocale
 from bot.domain.audit_chain import hash_entry
 from bot.domain.audit_export import parse_audit_file
 from bot.framework.payloads import decode_payload
+from bot.i18n import Text
+from bot.rendering.formatter import format_plain_text
 from bot.system import VirtualClock
 from storage.db.database import MIGRATIONS_DIR, Database
 from storage.groups import groups
@@ -578,6 +580,12 @@ async def test_minutes_of_0_7_2_read_as_they_did_and_match_their_hashes(site_wit
     await assert_verified(site.world)
 
 
+def test_overruling_in_approved_minutes_of_0_7_2_keeps_the_translation_that_was_hashed() -> None:
+    stored = Text("Overruled by {name}: {reason}", name="ana", reason="Hors sujet.")
+
+    assert format_plain_text(stored, UserLocale("fr")).split() == "Objection écartée par ana : Hors sujet.".split()
+
+
 @pytest.mark.ci
 @pytest.mark.postgres
 async def test_time_polls_of_0_7_2_follow_their_meetings_and_choose_no_past_time(site_with_minutes: Site) -> None:
@@ -624,16 +632,16 @@ async def click_button(actor: Actor, payload: str) -> None:
     await actor.submit_request(make_click(actor, payload))
 
 
-async def restore_saved_backup(folder: Path, url: str, now: datetime, tmp_path: Path) -> None:
+async def restore_saved_backup(folder: Path, url: str, now: datetime, tmp_path: Path, key: str | None = None) -> None:
     database = Database(url)
     if database.is_sqlite:
         backup = unpack_saved_file(folder / "backup.db.xz", tmp_path)
         with stage_backup(backup, database, tmp_path / "replaced") as staged_url:
-            await restore_backup(staged_url, None, VirtualClock(now))
+            await restore_backup(staged_url, None, VirtualClock(now), secret_key=key)
     else:
         load_saved_database(database, folder)  # PostgreSQL's backup is a dump of these rows.
         migrate_database(database, now)
-        await restore_backup(url, None, VirtualClock(now))
+        await restore_backup(url, None, VirtualClock(now), secret_key=key)
 
 
 def unpack_saved_file(archive: Path, folder: Path) -> Path:
