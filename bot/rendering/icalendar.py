@@ -113,4 +113,6 @@ def _make_file(lines: Iterable[str]) -> bytes:
 
 def _fold(line: str) -> bytes:
     encoded = line.encode()
-    return encoded if len(encoded) <= _MAX_LINE_BYTES else bytes(Contentline(line).to_ical())
+    if len(encoded) <= _MAX_LINE_BYTES:
+        return encoded
+    return bytes(Contentline(line).to_ical())  # type: ignore[no-untyped-call]

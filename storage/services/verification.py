@@ -227,7 +227,7 @@ def _find_changed_personal_value(
 ) -> AuditLogDamage | None:
     """Return the first personal value that does not match its hash. One that is missing counts as erased."""
     with connection.execute(_LATER_PERSONAL_VALUES, {"group_id": group_id, "after": after}) as rows:
-        for seq, field, salt, value, body in rows.yield_per(audit.READ_BATCH_SIZE):
+        for seq, field, salt, value, body in map(list, rows.yield_per(audit.READ_BATCH_SIZE)):
             on_row()
             hashes = json.loads(body).get("personal")
             if not (
