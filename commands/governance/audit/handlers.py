@@ -54,6 +54,7 @@ def verify_audit_log(ctx: Context, command: VerifyAuditLog) -> Reply:
 
     Raises:
         CommandError: The given hash is incomplete, or no entry has it.
+        CheckPendingError: A check is running. The store repeats the command after it.
     """
     if ctx.is_web_page_request and command.file:
         return Reply((), attachment=Attachment("record.json", selectors.export_log(ctx)))

@@ -41,6 +41,9 @@ def get_verification(
     """Verify the audit log and the tables, and look for a hash that the caller saved.
 
     A long log is verified in the background. The result is then that of its last full check and of the newer entries.
+
+    Raises:
+        CheckPendingError: There is no result yet, and the caller waits. The store repeats the query after the check.
     """
     check = ctx.tx.integrity_checker.check(ctx.tx, ctx.group.id)
     report, running = check.report, check.running
