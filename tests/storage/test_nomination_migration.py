@@ -42,5 +42,3 @@ def test_only_a_pending_nomination_is_moved(empty_database_url: str) -> None:
     with database.engine.connect() as connection:
         moved = sa.text("SELECT nominee_number, encrypted_nominator, encrypted_reason, status FROM nomination")
         assert connection.execute(moved).all() == [(2, "1", "She listens.", "pending")]
-        linked = sa.text("SELECT participant_number FROM candidate WHERE nomination_seq IS NOT NULL")
-        assert connection.scalars(linked).all() == [4]

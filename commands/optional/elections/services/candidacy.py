@@ -57,7 +57,6 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str | Cleared | None) -> 
     candidate.term_number = term
     if nomination := nominations.find_nomination(tx, poll.id, member.participant_number):
         nomination.status = NominationStatus.ACCEPTED
-        candidate.nomination_seq = nomination.seq
     audit.log_event(
         ctx, ElectionAudit.CANDIDATE_ADDED, poll, {"participant": member.participant_number}, statement=statement
     )
