@@ -10,7 +10,8 @@ from storage.db.base import metadata
 
 __all__ = ["copy_partial_index_conditions_to_postgresql", "metadata"]
 
-# Alembic runs the migrations. Modules in `db` and `services` may import this one, so those with tables are named.
+# Alembic runs the migrations. `session` and the modules in `db` and `services` may import this one, so those with
+# tables are named.
 for _name in (
     "db.short_ids",
     "services.outages",
@@ -19,7 +20,7 @@ for _name in (
 ):
     import_module(f"storage.{_name}")
 for _module in walk_packages(storage.__path__, "storage."):
-    if not _module.name.startswith(("storage.migrations", "storage.db.", "storage.services.")):
+    if not _module.name.startswith(("storage.migrations", "storage.db.", "storage.services.", "storage.session")):
         import_module(_module.name)
 
 
