@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import timedelta
 from typing import Final
 
 from bot.domain import audit_export
@@ -22,6 +23,8 @@ from storage.audit_kinds import ActionItemAudit
 from storage.services.integrity_checks import CheckPendingError
 from storage.session import UnitOfWork
 
+MAX_RESULT_AGE: Final = timedelta(hours=1)
+"""A caller who waits gets no older result. Otherwise a daily monitor would always be told about the day before."""
 MAX_PUBLIC_ENTRIES: Final = 10
 MAX_SCANNED_ENTRIES: Final = 200
 """The number of entries that are searched for those that the public may see."""
@@ -43,11 +46,12 @@ def get_verification(
     A long log is verified in the background. The result is then that of its last full check and of the newer entries.
 
     Raises:
-        CheckPendingError: There is no result yet, and the caller waits. The store repeats the query after the check.
+        CheckPendingError: The caller waits for a recent result. The store repeats the query after the check.
     """
     check = ctx.tx.integrity_checker.check(ctx.tx, ctx.group.id)
     report, running = check.report, check.running
-    if running and report is None and filters.wait:
+    is_recent = check.reused_from is not None and ctx.now - check.reused_from < MAX_RESULT_AGE
+    if running and filters.wait and not is_recent:
         raise CheckPendingError(running)
     log = report.log if report else None
     chain = log if isinstance(log, ValidChain) else None

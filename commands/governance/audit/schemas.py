@@ -59,7 +59,7 @@ class VerificationFilters(Schema):
     hash: FilterText = ""
     """A hash that was saved earlier."""
     wait: bool = True
-    """Whether to wait if a long log has no result yet, as after a restart. Otherwise `has_result` can be false."""
+    """Whether to wait if a long log has no result from the last hour. Otherwise it can be older, or missing."""
 
 
 class CheckProgress(Schema):

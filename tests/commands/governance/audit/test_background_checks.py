@@ -214,9 +214,21 @@ async def test_program_can_follow_the_progress_instead(site: Site) -> None:
     assert (second["has_result"], second["entry_count"], second["progress"]) == (True, count, None)
 
     await site.world.advance(days=1)
-    stale = await api.get("audit/verification")
+    stale = await api.get("audit/verification?wait=false")
     assert stale["progress"]
     assert stale["last_full_check_at"] == second["last_full_check_at"]
+
+
+async def test_program_gets_no_result_that_is_an_hour_old(site: Site) -> None:
+    await create_long_log(site.world)
+    api = ApiClient(site.make_client())
+    await api.get("audit/verification")
+    await site.world.advance(minutes=59)
+    assert (await api.get("audit/verification"))["progress"]
+
+    tamper_with_database(site.world.url, CHANGE_QUESTION)
+    await site.world.advance(hours=1)
+    assert (await api.get("audit/verification"))["difference_count"] == 1
 
 
 async def test_crash_is_reported_and_no_older_result_stands(site: Site) -> None:
