@@ -72,9 +72,9 @@ def list_current_turns(ctx: Context, command: commands.ShowRotation) -> schemas.
 def list_turns(ctx: Context, command: commands.ShowRotation, filters: Filters) -> CursorPage[schemas.Turn]:
     """List the past and planned turns of all rotations, earliest first."""
     visible = [rotation.id for rotation in rotations.list_rotations(ctx.tx, ctx.group.id) if _is_visible(ctx, rotation)]
-    following = list_after_cursor(
-        turns.list_numbers_ending_after(ctx.tx, visible, ctx.visible_since), filters.cursor, int
-    )
+    rows = turns.list_states_ending_after(ctx.tx, visible, ctx.visible_since)
+    rest = list_after_cursor(rows, filters.cursor, lambda row: row[0])  # The cursor's turn may be cancelled by now.
+    following = [number for number, state in rest if state != TurnStatus.CANCELLED]
     items = _convert_turns(ctx, turns.list_by_numbers(ctx.tx, ctx.group.id, following[: PAGE_SIZE + 1]))
     return CursorPage[schemas.Turn].from_items(items, lambda turn: turn.id.removeprefix("T-"))
 

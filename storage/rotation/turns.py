@@ -321,12 +321,12 @@ def list_ending_after(session: Session, group_id: int, now: datetime) -> list[Tu
     return _list_turns(session, _ENDING_AFTER, group_id=group_id, at=now)
 
 
-def list_numbers_ending_after(session: Session, rotation_ids: Collection[int], since: datetime) -> list[int]:
-    """List the numbers of some rotations' turns that end after a time and are not cancelled, earliest first."""
-    query = _TURNS.with_only_columns(col(Turn.number)).where(
-        col(Turn.rotation_id).in_(rotation_ids), col(Turn.ends_at) > since, col(Turn.state) != TurnStatus.CANCELLED
-    )
-    return list(session.scalars(query))
+def list_states_ending_after(
+    session: Session, rotation_ids: Collection[int], since: datetime
+) -> list[tuple[int, TurnStatus]]:
+    """List the number and state of some rotations' turns that end after a time, earliest first."""
+    query = select(Turn.number, Turn.state).where(col(Turn.rotation_id).in_(rotation_ids), col(Turn.ends_at) > since)
+    return list(session.exec(query.order_by(col(Turn.starts_at), col(Turn.id))))
 
 
 def list_by_numbers(session: Session, group_id: int, numbers: Collection[int]) -> list[Turn]:

@@ -51,6 +51,21 @@ async def test_page_of_turns_loads_only_its_own(world: World, monkeypatch: pytes
     assert loaded == [3, 4]
 
 
+async def test_list_of_turns_continues_after_one_that_is_cancelled(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/rotation create "scribe" "every monday"')
+    await ana.send('/rotation create "host" "every tuesday"')
+    before = [turn["id"] for turn in (await run_query(ana, "turns"))["items"]]
+    await ana.send("/rotation end R-1 confirmed:yes")
+    kept = [turn["id"] for turn in (await run_query(ana, "turns"))["items"]]
+    assert "T-2" not in kept
+
+    rest = [turn["id"] for turn in (await run_query(ana, "turns", cursor="2"))["items"]]
+
+    assert rest
+    assert rest == [turn for turn in before[before.index("T-2") :] if turn in kept]
+
+
 async def test_acts_of_a_period_cost_the_same_after_a_longer_log(tmp_path) -> None:
     with count_sqlite_steps() as count:
         world = World(f"sqlite:///{tmp_path / 'convenor.db'}")
