@@ -165,7 +165,8 @@ _SECTIONS: Mapping[str, _Limits] = {
         "Time that a reminder is snoozed": MAX_SNOOZE_DURATION,
         "A group's rotations": MAX_ACTIVE_ROTATIONS,
         "Unclaimed liaison requests to one group, or open offers": liaisons.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
-        "Liaison requests to one group in a day": liaisons.MAX_DAILY_REQUESTS_PER_RECIPIENT,
+        "Liaison requests to one group, or a group's offers, in a day": liaisons.MAX_DAILY_REQUESTS_PER_RECIPIENT,
+        "Offers that one person posts in a day": liaisons.MAX_UNCLAIMED_REQUESTS_PER_RECIPIENT,
         "Steps in a liaison request's history, before it can only be ended": liaisons.MAX_EVENTS_PER_REQUEST,
     },
     "Email": {
@@ -217,7 +218,7 @@ _QUOTAS: Mapping[str, DailyQuota] = {
     "Action items for others in a day": ASSIGNMENT_QUOTA,
     "Edits of progress notes in a day": NOTE_EDIT_QUOTA,
     "Reminders for others in a day": REMINDER_FOR_OTHERS_QUOTA,
-    "Attendees recorded in a day": DAILY_GUEST_ADDITION_QUOTA,
+    "Attendees recorded in a day, after which they can add no guest": DAILY_GUEST_ADDITION_QUOTA,
     "Changes to the glossary in a day": DAILY_EDIT_QUOTA,
     "Changes to a disclosure in a day": STATEMENT_QUOTA,
 }
