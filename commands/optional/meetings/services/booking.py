@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
 from bot.domain.polls.methods import VotingMethod
 from bot.i18n.catalog import fold_case_and_accents
@@ -34,7 +35,7 @@ def link_new_meeting(tx: UnitOfWork, meeting: Meeting, poll_number: int) -> None
         candidates = [*filter(None, [polls.find_by_number(tx, meeting.group_id, poll_number)])]
     else:
         time_polls = publication.list_time_polls(tx, meeting.group_id)
-        candidates = [poll for poll in time_polls if _is_answer(tx, meeting, poll)]
+        candidates = [poll for poll in time_polls if _is_answer(tx, meeting, poll, poll.options)]
     for poll in sorted(candidates, key=lambda poll: -poll.number):
         is_waiting = poll.method == VotingMethod.AVAILABILITY and poll.state in (PollStatus.OPEN, PollStatus.CLOSED)
         if is_waiting and find_live_meeting(tx, poll.id) is None:
@@ -43,28 +44,25 @@ def link_new_meeting(tx: UnitOfWork, meeting: Meeting, poll_number: int) -> None
 
 
 def link_meeting_at_chosen_time(tx: UnitOfWork, poll: Poll) -> None:
-    """Link a meeting that somebody scheduled since a poll opened, and that is at the very time that it chose.
-
-    Its title does not matter, because a group cannot meet twice at once. A routine date of a series is no answer.
-    """
+    """Link a meeting that was scheduled while a poll was open, and has come to be at the time that it chose."""
     slot = poll.selected_slot
     if slot is None or is_all_day_slot(slot) or find_live_meeting(tx, poll.id):
         return
     starts_at = parse_time_slot_option(slot)
     for meeting in meetings.list_starting_between(tx, poll.group_id, starts_at, starts_at):
         is_free = meeting.state != MeetingStatus.CANCELLED and tx.get(PollBooking, meeting.id) is None
-        if is_free and meeting.announced_at and meeting.planned_at >= poll.opens_at:
+        if is_free and meeting.planned_at >= poll.opens_at and _is_answer(tx, meeting, poll, [slot]):
             link_meeting(tx, meeting, poll)
             return
 
 
-def _is_answer(tx: UnitOfWork, meeting: Meeting, poll: Poll) -> bool:
-    """Return whether a meeting is at one of a poll's times, and its title is part of the poll's, or the reverse.
+def _is_answer(tx: UnitOfWork, meeting: Meeting, poll: Poll, slots: Sequence[str]) -> bool:
+    """Return whether a meeting is at one of some slots, and its title is part of the poll's, or the reverse.
 
     "Budget call" answers "When is the budget call?". A meeting without a title has to be at an exact time.
     """
     timezone = tx.get_group(meeting.group_id).timezone
-    matching = [slot for slot in poll.options if is_start_of_slot(slot, meeting.starts_at, timezone)]
+    matching = [slot for slot in slots if is_start_of_slot(slot, meeting.starts_at, timezone)]
     own, asked = ({*re.findall(r"\w+", fold_case_and_accents(title))} for title in (meeting.title, poll.question))
     if not own:
         return not all(map(is_all_day_slot, matching))

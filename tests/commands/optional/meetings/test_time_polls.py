@@ -103,26 +103,11 @@ async def test_best_time_that_passed_during_downtime_is_not_chosen(world: World,
 async def test_meeting_at_one_of_its_times_answers_it_only_under_its_title(
     ana: Actor, title: str, *, is_linked: bool
 ) -> None:
-    await ana.send(f'/meet when:"16 december 14:00" about:"{title}"')
+    await ana.send(f'/meet when:"15 december 10:00" about:"{title}"')
     await ana.send("/poll close P-1 confirmed:yes")
     await ana.send('/meeting edit M-1 "17 december 10:00"')
     assert ("M-2" not in (await ana.send("/meeting list")).text) is is_linked
     assert ("17 Dec" in (await ana.send("/poll show P-1")).text) is is_linked
-
-
-async def test_meeting_at_its_best_time_answers_it_under_any_title(ana: Actor) -> None:
-    await ana.send('/meet "Kick-off" "15 december 10:00"')
-    await ana.send("/poll close P-1 confirmed:yes")
-    await ana.send('/meeting edit M-1 "17 december 10:00"')
-    assert "M-2" not in (await ana.send("/meeting list")).text
-    assert "17 Dec" in (await ana.send("/poll show P-1")).text
-
-
-async def test_routine_date_of_a_series_does_not_answer_it(ana: Actor) -> None:
-    await ana.send('/meet "Weekly" "every tuesday 10:00"')
-    await ana.send('/meeting date "15 december"')
-    await ana.send("/poll close P-1 confirmed:yes")
-    assert "M-3 Plenary" in (await ana.send("/meeting list")).text
 
 
 async def test_poll_that_opens_later_than_planned_still_closes_in_time(world: World) -> None:
