@@ -54,7 +54,7 @@ class PublicPageCache:
         return make_conditional(http_request, fastapi.Response(response.body, response.status_code, response.headers))
 
     def _add_to_cache(self, key: tuple[str, ...], response: fastapi.Response) -> fastapi.Response:
-        if response.status_code >= 500 or response.headers.get("Cache-Control") == "no-store":
+        if response.status_code >= 500 or "Retry-After" in response.headers:
             return response
         response.headers["Cache-Control"] = f"public, max-age={PAGE_CACHE_SECONDS:.0f}"
         response.headers["Vary"] = "Accept-Language, Cookie"
