@@ -197,7 +197,7 @@ OPPOSITE_CASES = {
 """A case for each function that calls `undo_buttons_for`, which the registry cannot see."""
 CASES = [*dict.fromkeys([*CASES, *PREPARATIONS, *filter(None, OPPOSITE_CASES.values())])]
 POSTING = re.compile(r'\w+: (poll "|agreed |minutes write|meeting decide|comment P)')
-TOLD_OF_UNDO = re.compile(r"\w+ inbox \S+: None became '[^']+ \(undone\)\.'")
+TOLD_OF_UNDO = re.compile(r"\w+ inbox \S+: None became '[^']+ \(undone\)\.( This concerns the turn from [^.']+\.)?'")
 """Whoever was sent news of the act hears that it is undone."""
 READERS = ("ana", "ben", "dan")
 LATER_ACTS = {
