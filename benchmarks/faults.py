@@ -5,7 +5,7 @@
 The faults are process kills, a suspended instance, a promoted standby, restored backups, platform outages, an
 interrupted COMMIT, a full disk and clock jumps.
 The run uses loopback, stops after a few minutes and kills only processes that it started.
-PostgreSQL rows are omitted if no server is available. `docs/speed.md` has the results, and
+PostgreSQL rows are omitted if no server is available.
 tests/benchmarks/test_faults.py is the short version.
 """
 
