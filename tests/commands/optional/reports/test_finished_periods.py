@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from random import Random  # noqa: TID251 - with a seed
 from typing import Any
 
@@ -12,12 +12,14 @@ import pytest
 from adapters.web.services.pages import PublicPages
 from tests.support.harness import Actor, World
 from tests.support.scenarios.consensus_group import IETF, create_closed_poll, create_determined_decision
-from tests.support.scenarios.groups import publish_group
+from tests.support.scenarios.elections import cast_election_votes, import_electorate
+from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.scenarios.liaisons import LIAISON_REQUEST_LINE, TEAM, approve_subgroup
 from tests.support.scenarios.read_models import run_query
 from tests.support.web.site import fetch_page_as, fetch_public_page
 
 DECEMBER = "2026-12"
+NEW_YEAR = datetime(2027, 1, 1, tzinfo=UTC)
 JANUARY = datetime(2027, 1, 2, 12, tzinfo=UTC)
 
 
@@ -51,6 +53,64 @@ async def test_decision_that_is_set_aside_later_stays_in_its_month(world: World)
         assert view.count("Set aside on") == 1, view
     (again,) = (await read_report(ana, "2027-01"))["decisions"]
     assert (again["status_label"], again["later_note"]) == ("No rough consensus.", None)
+
+
+async def change_membership(ana: Actor, ben: Actor, step: str) -> None:
+    if step == "lose":
+        await ben.leave_workspace()
+    elif step == "regain":
+        await ben.rejoin_workspace()
+    else:
+        await ana.send(f"/member {step} @ben {'reason:Absent' if step == 'remove' else ''}")
+
+
+@pytest.mark.parametrize(
+    ("december", "january", "count"),
+    [
+        ("remove", "reinstate", 2),
+        ("", "remove reinstate", 3),
+        ("remove reinstate", "remove reinstate", 3),
+        ("remove add", "remove reinstate", 3),
+        ("remove", "add", 2),
+        ("lose", "regain", 2),
+        ("", "lose regain", 3),
+        ("lose regain", "lose regain", 3),
+        ("lose", "remove reinstate regain", 2),
+        ("lose remove reinstate", "regain", 2),
+    ],
+)
+async def test_number_of_members_stays_when_somebody_returns(
+    world: World, december: str, january: str, count: int
+) -> None:
+    ana, ben, _ = await create_group(world, members=dict.fromkeys(("ana", "ben", "cleo"), "government"))
+    await world.advance_to(NEW_YEAR - timedelta(minutes=1))
+    for step in december.split():
+        await change_membership(ana, ben, step)
+    await world.advance(minutes=2)
+    for step in january.split():
+        await change_membership(ana, ben, step)
+        assert f"Members: {count}." in (await ana.send(f"/report {DECEMBER}")).text, step
+
+
+async def test_number_of_members_stays_after_an_undo_across_the_last_midnight(world: World) -> None:
+    ana, ben, _ = await create_group(world, members=dict.fromkeys(("ana", "ben", "cleo"), "government"))
+    await world.advance_to(NEW_YEAR - timedelta(minutes=1))
+    await ben.send("/member leave")
+    await world.advance(minutes=2)
+    await ben.click("Undo")
+    assert "Members: 2." in (await ana.send(f"/report {DECEMBER}")).text
+    assert "Members: 3." in (await ana.send("/report 2027-01")).text
+
+
+async def test_number_of_members_stays_when_a_recall_reinstates_the_successor(world: World) -> None:
+    ana, ben, chi, dan = await import_electorate(world, "ben", "chi", "dan")
+    await world.advance_to(NEW_YEAR - timedelta(days=1))
+    await ben.send("/member recall @ana by:@dan")
+    await cast_election_votes("yes", ben, chi, dan, on="P-1")
+    await ana.send("/member remove @dan reason:Disloyal")
+    await world.advance(days=20)
+    assert "Members: 4." in (await dan.send("/report 2027-01")).text
+    assert "Members: 3." in (await dan.send(f"/report {DECEMBER}")).text
 
 
 def iter_lines(random: Random, step: int) -> Iterator[tuple[str, str]]:
