@@ -91,10 +91,28 @@ from tests.support.web.site import Site, WebPage, get_email_text, open_site, par
 FIRST_RELEASE = DATA_DIR / "0.4.0"
 MONSOON_VERSIONS = ("0.5.0", "0.6.0")
 RELEASED_MIGRATIONS = {
-    "0016_create_the_schema.py": "2e839807dc67c728801cf79dd838a38d45a95fbb89bcc91b73310aceac73f0d1",
-    "0017_keep_the_order_of_stakeholder_groups.py": "f8dc9b571b95bbd254535ce7c1ca4c9f49003588e0f72b7ec3a0d243a83dbc8a",
-    "0018_queue_the_receipts_of_links.py": "d853e32b03f2628ea8ec2cd8d728bc7f158ad9573784ac56836405efd8298ecb",
-    "0019_give_meeting_series_their_own_details.py": "6c66e321840681c7587f9748747dcb03677cc644e13217b3886cbc2f265b243f",
+    "0016": "2e839807dc67c728801cf79dd838a38d45a95fbb89bcc91b73310aceac73f0d1",
+    "0017": "f8dc9b571b95bbd254535ce7c1ca4c9f49003588e0f72b7ec3a0d243a83dbc8a",
+    "0018": "d853e32b03f2628ea8ec2cd8d728bc7f158ad9573784ac56836405efd8298ecb",
+    "0019": "6c66e321840681c7587f9748747dcb03677cc644e13217b3886cbc2f265b243f",
+    "0020": "66883bd561464eb25ebc7a53234d7c89d4bbde6aa75bcdb79f8d6ad52af2462c",
+    "0021": "d643f424491482ef6d0cfe0f301960e09052efbdd51b287045bdf6121a38a9c6",
+    "0022": "8947e461af9808307e604a0e7fb8a68eddb98b9170d3237b6c305ec1471198f7",
+    "0023": "0b15e2d5d4a20b5ebb24813e7efc3752dd60e8e607b37fd2ee5d9910ad1046ca",
+    "0024": "ac2ae3e58a0dd37ceea80b98d54f7261ce7f19d53f3a439418207c1d8abbaafc",
+    "0025": "f9f4fcb1ef57c31f2642d0cb6e7bef14d25248a8c57b10aff7c7f2fdb99dadd3",
+    "0026": "9b26c46630ddb3f40cb6f1e57bfa5ef9e9dfe731bc29dfd65f30cb5e0d4ef6a3",
+    "0027": "60ead0f8f249609adc3ffc6dccc85e03fba2986a0994b7ae2bd21e0d3c580efc",
+    "0028": "09c761f3169c1bc724eb937bc1bfe3a718501c700a3b11d1309b823099a37311",
+    "0029": "28a312e73706a8ca789e9348b74e387e54232ab0dfc4e8afe653d839693da7d5",
+    "0030": "6d422f49c34dd5b0c27ee30d12073a9cf031fbcf0558d36fe7724191e0a50c78",
+    "0031": "d53936bc44d6e6bf394b65d1ea142cfaa5a7e4608ada71f4be9eaf5835894b60",
+    "0032": "dfe2f62ff5a49e6798ea87a4175318a5d9c87d8afe743e5b1222553fa1886511",
+    "0033": "b33689a5b9caf60f6cdb9731f6bd19bf6cb88aeb5b8b017d018fccdc1d669883",
+    "0034": "f8c91ccca97259b751f0c83c4af0ab61e04700a6a5892fc25bd5ed44dd437635",
+    "0035": "cdb4e2602d944f8a622ad7deb68ec715894ae80c4b675fec70cadd7c8059648a",
+    "0036": "d2d60c8282aa318eca979e342b7314d914b4eba4772e542881d84a1fcb514ccb",
+    "0037": "d66d0325cd467cb061ab46876add9b6214fbb5686cd996351410f32867c454dc",
 }
 """The SHA-256 checksum of each migration that has been released."""
 NEW_SECRET_KEY = "the-key-of-the-server-to-which-the-group-moves"
@@ -103,9 +121,10 @@ EXPORTED_AUDIT_HEAD = "26-385f0141f561e9a77c85e5fb8a60dcaf9f60ab642a7d20482e27d0
 
 
 def test_released_migrations_never_change() -> None:
-    for name, checksum in RELEASED_MIGRATIONS.items():
-        source = (MIGRATIONS_DIR / name).read_text(encoding="utf-8")
-        assert sha256(source.encode()).hexdigest() == checksum, f"Revert {name}, and add a new migration instead."
+    for revision, checksum in RELEASED_MIGRATIONS.items():
+        (file,) = MIGRATIONS_DIR.glob(f"{revision}_*.py")
+        source = file.read_text(encoding="utf-8")
+        assert sha256(source.encode()).hexdigest() == checksum, f"Revert {file.name}, and add a new migration instead."
 
 
 @pytest.mark.ci
