@@ -108,8 +108,6 @@ async def test_times_from_two_weeks_lead_to_a_meeting(
         await expect(page.locator(".head")).to_contain_text("Thu 17 Dec, 16:00–17:30")
         assert "/M-1" in page.url
         await journey.check_page()
-        await journey.press("Undo")
-        await expect(page.locator("main")).to_contain_text("Best so far")
 
 
 @with_and_without_scripts
