@@ -41,5 +41,5 @@ async def test_non_voting_member_objects_on_a_phone(site: Site, browser: Browser
         await page.get_by_role("button", name="Post objection").click()
         await expect(page.locator("dialog[open]")).to_contain_text("Objection posted", timeout=30_000)
         await page.keyboard.press("Escape")
-        await expect(page.locator("main")).to_contain_text("Your vote: Object", timeout=30_000)
+        await expect(page.locator("main")).to_contain_text("Your objection is open.", timeout=30_000)
     assert "No consensus" in (await site.world.advance(days=8)).get_post()
