@@ -16,7 +16,7 @@ from bot.contracts.arguments import split_list
 from bot.contracts.form_fields import FieldType, FormField, fields_to_arguments
 from bot.contracts.interactions import Form, UserLocale
 from bot.dates.timezones import get_timezone
-from bot.framework.params import ListParam
+from bot.framework.params import ListParam, ValueSyntax
 from bot.framework.signature import SHOWN_ARGUMENT, CommandSignature, Param
 from bot.frozen import frozen
 
@@ -100,4 +100,6 @@ def _make_digest(param: Param, text: str) -> str:
         text = "\n".join(split_list(text))
     elif getattr(param.type, "multiple", False):  # Checkboxes come back in the order in which they are drawn.
         text = "\n".join(sorted(split_list(text)))
+    elif param.syntax is ValueSyntax.PEOPLE:  # A page has a menu for each person, and joins them with bars.
+        text = "\n".join(split_list(text))
     return sha256(text.encode()).hexdigest()[:12]

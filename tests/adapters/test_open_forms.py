@@ -46,6 +46,9 @@ CASES = {
         (TASK,), {"action": "A-1"}, 'ben: action edit A-1 due:"in 20 days" workstream:none', ("text", "Own")
     ),
     "action edit/assignee": Case((TASK,), {"action": "A-1"}, "ben: action edit A-1 who:Cleo", ("text", "Own")),
+    "action edit/assignees": Case(
+        ('action add "Draft" who:government',), {"action": "A-1"}, "ben: action edit A-1 who:Cleo", ("text", "Own")
+    ),
     "note edit": Case(
         (TASK, 'action note A-1 "Begun"'),
         {"action": "A-1", "note": "1"},
@@ -292,6 +295,13 @@ async def test_redrawn_form_reverses_nothing(site: Any) -> None:
     form = await driver.submit(form, {}, ("refresh", "1"))
     assert "Nothing was changed" in (await driver.submit(form, {})).text
     assert (await driver.open("action edit", {"action": "A-1"})).values == theirs
+
+
+async def test_reworded_task_stays_with_its_stakeholder_group(driver: FormDriver, pooled_database_url: str) -> None:
+    await prepare(driver, 'action add "Draft" who:government every:"every friday"')
+    await save(driver, await driver.open("action edit", {"action": "A-1"}), {"text": "Own"})
+    assert read_column(pooled_database_url, "SELECT text FROM action_item") == {"Own"}
+    assert read_column(pooled_database_url, "SELECT stakeholder_id FROM action_audience") == {1}
 
 
 async def test_edit_form_cannot_be_pointed_at_another_item(driver: FormDriver) -> None:
