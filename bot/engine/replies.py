@@ -9,7 +9,6 @@ from datetime import timedelta
 from functools import partial
 
 from bot.addresses import AccountRef
-from bot.blocks import Footnote
 from bot.contracts.interactions import Reply, Request, RequestSource, Response, UserLocale
 from bot.engine import prompts
 from bot.engine.execution import ExecutionResult
@@ -51,8 +50,6 @@ async def build_reply(
         form_request = replace(request, line="", path=result.path, arguments={**own_arguments, **result.arguments})
         return await reply_with_form(db, form_request, result.errors)
     reply, messages = result
-    if prepared.implied_entity_label is not None:
-        reply = reply.followed_by(Footnote(prepared.implied_entity_label))
     if not messages or not isinstance(request.actor, AccountRef):
         return reply
     return await add_delivery_status(reply, messages, db.store, db.clock, max_delivery_wait)

@@ -15,7 +15,7 @@ from bot.framework.buttons import COMMAND_MENU_PARAM, COMMAND_MENU_PATH
 from bot.framework.commands import ConfirmWhen, GroupScope, NewMenuItem
 from bot.framework.drafts import has_secret_params
 from bot.framework.error_replies import unknown_command_error
-from bot.framework.feature import Handler
+from bot.framework.feature import EntityLookup, Handler
 from bot.framework.params import CLEARED
 from bot.framework.payloads import is_undo
 from bot.framework.permissions import can_see_command
@@ -32,7 +32,7 @@ from bot.framework.signature import (
     get_signature,
 )
 from bot.frozen import frozen
-from bot.i18n import LazyText, Text
+from bot.i18n import Text
 from bot.parse.binder import ArgumentBinding, bind_day, bind_parent_names, bind_titles, bind_tokens
 from bot.parse.command_finder import ROOT_COMMAND, CommandFinder, CommandMatch
 from bot.parse.languages import InputLanguageCache
@@ -77,8 +77,8 @@ class PreparedCommand(Generic[T]):
     """The user asked for the form, as with **Edit**."""
     entity_candidates: Sequence[Suggestion] = ()
     """The entities that an omitted id may mean, from which the user must choose."""
-    implied_entity_label: LazyText | None = None
-    """The name of the entity that the engine supplied, if it has to be added to the reply."""
+    implied_entity: tuple[EntityLookup[T], Suggestion] | None = None
+    """The entity that the engine supplied, with its kind's lookup, if its name has to be added to the reply."""
     batched_commands: Sequence[PreparedCommand[T]] = ()
     """The same command for further ids: `action done A-1 A-2`."""
     title_reading: PreparedCommand[T] | None = None
