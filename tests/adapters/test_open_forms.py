@@ -342,3 +342,16 @@ async def test_reminder_that_stops_repeating_takes_the_date_beside_that_choice(
     assert "no longer repeats" in (await driver.submit(form, {"when": date})).text
     assert (await driver.open("reminder edit", {"reminder": "N-1"})).values["when"] == date
     assert read_column(pooled_database_url, "SELECT series FROM reminder") == {None}
+
+
+@pytest.mark.parametrize("preset", ["w3c-vote", "consent"])
+async def test_settings_form_says_that_a_seat_needs_approval(driver: FormDriver, preset: str) -> None:
+    await prepare(driver, f"charter propose {preset}")
+    if isinstance(driver, SlackForms):
+        reply = await driver.get_user("ana").run_command("group settings joining:everybody zone:Nowhere")
+        form = Screen("", {}, reply)
+    else:
+        form = await driver.open("group settings", {"joining": "everybody", "zone": "Nowhere"})
+    form = form if form.values else await driver.click("Edit", form)
+    assert form.values["joining"] == "everybody"
+    assert ("joining with a vote still needs approval" in form.text) is (preset == "w3c-vote")
