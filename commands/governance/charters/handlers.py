@@ -73,7 +73,7 @@ def show_charter(ctx: Context, command: ShowCharter) -> Reply:
         )
     history = [
         (adopted.version, format_charter_title(adopted.rules), adopted.adopted_at)
-        for adopted in charters.list_adopted(ctx.tx, ctx.group.id)
+        for adopted in selectors.list_visible_versions(ctx)
         if adopted.version is not None and adopted.adopted_at is not None
     ]
     return overview.render_charter_version(

@@ -116,9 +116,17 @@ def suggest_presets(ctx: Context, raw: str, accepts: SuggestionFilter) -> Sequen
     ]
 
 
+def list_visible_versions(ctx: Context) -> list[StoredCharter]:
+    """List the adopted versions of the group's charter, except for outsiders those that were replaced in private."""
+    adopted = charters.list_adopted(ctx.tx, ctx.group.id)
+    earlier = (row.version or 0 for row in adopted if row.adopted_at and row.adopted_at < ctx.visible_since)
+    first_visible = max(earlier, default=0)
+    return [row for row in adopted if (row.version or 0) >= first_visible]
+
+
 def get_version(ctx: Context, version: int) -> StoredCharter:
     """Return an adopted version of the group's charter, or raise `CommandError`."""
-    for adopted in charters.list_adopted(ctx.tx, ctx.group.id):
+    for adopted in list_visible_versions(ctx):
         if adopted.version == version:
             return adopted
     raise not_found_error(Text("Version {version} of the charter was not found.", version=version))

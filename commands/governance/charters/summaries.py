@@ -1,12 +1,17 @@
-"""Charter changes in digests."""
+"""Charter changes in digests, and the group's own words that publishing carries over."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from datetime import datetime
 
+from bot.domain.charters import RESERVED_POLL_KINDS
+from bot.framework.calls import button_for
+from bot.framework.hooks import LastingText
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text
 from bot.rendering.phrases import format_charter_title
+from commands.governance.charters.commands import ShowCharter
 from storage.charters import charters
 from storage.session import UnitOfWork
 
@@ -21,3 +26,11 @@ def list_charter_change_digest_lines(context: SummaryContext[UnitOfWork]) -> Ite
                 version=stored.version or 0,
             )
             yield SummaryItem(stored.adopted_at, text)
+
+
+def list_lasting_texts(tx: UnitOfWork, group_id: int, now: datetime) -> Iterator[LastingText]:
+    """Yield the names of the group's own kinds of decision, because visitors see the rules in force."""
+    kinds = {override.kind for override in charters.get_current(tx, group_id).overrides if override.kind}
+    if names := sorted(kinds.difference(RESERVED_POLL_KINDS)):
+        label = Text("Decision rules")
+        yield LastingText("", tuple(names), (button_for(label, ShowCharter, group_id),), label=label)

@@ -80,4 +80,5 @@ def list_lasting_texts(tx: UnitOfWork, group_id: int, now: datetime) -> Iterator
         *elections.list_awaiting_handover(tx, group_id),
     ]
     if titles := sorted({holder.office_title for holder in holders if holder.office_title}):
-        yield LastingText("", tuple(titles), (button_for(Text("Members"), ListMembers, group_id),))
+        label = Text("Members")
+        yield LastingText("", tuple(titles), (button_for(label, ListMembers, group_id),), label=label)

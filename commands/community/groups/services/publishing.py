@@ -52,7 +52,7 @@ def list_carried_texts(ctx: Context) -> list[LastingText]:
         return [lasting for lasting in found if (lasting.first_short_id or lasting.short_id) in private]
     if description := groups.get_group_row(ctx.tx, group.id).description:
         edit = button_for(Text("Edit"), UpdateGroupSettings, group.id, open_form=True)
-        found.append(LastingText("", (description,), (edit,)))
+        found.append(LastingText("", (description,), (edit,), label=DESCRIPTION_LABEL))
     return found
 
 
@@ -158,7 +158,7 @@ def _render_texts(ctx: Context, carried: Sequence[LastingText]) -> tuple[Block, 
     ]
     for lasting in carried:
         texts = join_lines(*(verbatim_text(text) for text in lasting.texts if text))
-        parts += [Bold(lasting.short_id or DESCRIPTION_LABEL), Quote(texts), ButtonRow(lasting.buttons)]
+        parts += [Bold(lasting.label or lasting.short_id), Quote(texts), ButtonRow(lasting.buttons)]
     return to_blocks(parts)
 
 

@@ -126,3 +126,20 @@ async def test_text_of_later_dates_is_listed_when_one_date_has_its_own(world: Wo
     ana, ben = await create_private_series(world)
     await ben.send('/action edit A-1 text:"Rest" series:no')
     assert "Chase the debtors" in (await ana.send(PUBLISH, expect="prompt")).text
+
+
+async def test_own_kinds_are_reviewed_and_rules_that_ended_in_private_stay_private(site: Site) -> None:
+    (ana,) = await create_group(site.world, members={"ana": "government"}, charter="w3c-vote")
+    for line in ('"Merger" threshold:2/3', '"Merger" remove:yes', '"Late change" threshold:2/3'):
+        await ana.send(f"/charter kind {line}")
+    review = await ana.send(PUBLISH, expect="prompt")
+    assert "Decision rules\n  Late change" in review.text
+    await ana.click("Publish these too")
+    await site.world.advance(days=3)
+    await ana.send('/charter kind "Late change" remove:yes')
+
+    visitor, member = site.make_client(), await sign_in_as(site, "ana")
+    assert "Merger" in (await member.get("/tea/rules?version=3")).visible_text
+    assert (await visitor.get("/tea/rules?version=3")).status == 404
+    assert "Version 3" not in (await visitor.get("/tea/rules")).visible_text
+    assert "Late change" in (await visitor.get("/tea/rules?version=5")).visible_text
