@@ -13,6 +13,7 @@ from bot.i18n import Text
 from bot.rendering.phrases import format_charter_title
 from commands.governance.charters.commands import ShowCharter
 from storage.charters import charters
+from storage.polls import binding_polls, polls
 from storage.session import UnitOfWork
 
 
@@ -29,8 +30,13 @@ def list_charter_change_digest_lines(context: SummaryContext[UnitOfWork]) -> Ite
 
 
 def list_lasting_texts(tx: UnitOfWork, group_id: int, now: datetime) -> Iterator[LastingText]:
-    """Yield the names of the group's own kinds of decision, because visitors see the rules in force."""
-    kinds = {override.kind for override in charters.get_current(tx, group_id).overrides if override.kind}
+    """Yield the names of the group's own kinds of decision, because visitors see the rules in force.
+
+    That includes the kinds which an open vote may yet put into force.
+    """
+    votes = binding_polls.list_open_by_binding_kind(tx, group_id, polls.CHARTER_BINDING_POLL_KIND)
+    lasting = (charters.get_current(tx, group_id), *(charters.get_proposed(tx, vote) for vote in votes))
+    kinds = {override.kind for stored in lasting for override in stored.overrides if override.kind}
     if names := sorted(kinds.difference(RESERVED_POLL_KINDS)):
         label = Text("Decision rules")
         yield LastingText("", tuple(names), (button_for(label, ShowCharter, group_id),), label=label)

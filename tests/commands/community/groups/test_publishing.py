@@ -12,6 +12,7 @@ from storage.services.migrate import upgrade_schema
 from tests.storage.migration_fixtures import DATA_DIR, load_saved_database
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.new_groups import activate_group
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site
 
@@ -143,3 +144,11 @@ async def test_own_kinds_are_reviewed_and_rules_that_ended_in_private_stay_priva
     assert (await visitor.get("/tea/rules?version=3")).status == 404
     assert "Version 3" not in (await visitor.get("/tea/rules")).visible_text
     assert "Late change" in (await visitor.get("/tea/rules?version=5")).visible_text
+
+
+async def test_kind_that_is_being_voted_on_is_reviewed(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await world.advance(days=15)
+    await activate_group(world)
+    assert "Vote by" in (await ana.send('/charter kind "Merger" threshold:2/3')).get_post()
+    assert "Decision rules\n  Merger" in (await ana.send(PUBLISH, expect="prompt")).text
