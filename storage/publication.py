@@ -51,6 +51,11 @@ def list_open_polls_for(session: Session, group_id: int, purpose: str) -> list[P
     return list(session.exec(query.order_by(col(Poll.number))))
 
 
+def list_unreviewed_group_ids(session: Session) -> list[int]:
+    """List the groups that were published without a review of their private texts."""
+    return list(session.exec(select(Group.id).where(col(Group.has_unreviewed_texts)).order_by(col(Group.id))))
+
+
 UNREVIEWED_TEXTS_INBOX_QUERY = (
     select(Group.id)
     .join(Membership, col(Membership.group_id) == Group.id)

@@ -29,6 +29,7 @@ FULL_SCAN_FUNCTIONS: Final = {
     "groups.groups.list_group_names": "an export from a terminal that names no group",
     "groups.groups.list_public_groups": "the first page of the web: public groups only, and so many at most",
     "engine.dispatching.release_all_leases": "once, at the start",
+    "publication.list_unreviewed_group_ids": "once, at the start",
     "account.delivery_log.drop_orphaned_notifications": "a backup is restored",
     "account.delivery_log.list_log_entries": "an operator asks for the delivery log",
     "engine.dispatching.mark_unposted_cards_uncertain": "a backup is restored",

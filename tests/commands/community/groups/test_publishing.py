@@ -111,6 +111,20 @@ async def test_group_that_was_published_without_a_review_is_asked_once(world: Wo
     assert "written in private" not in (await ana.send("/inbox")).text
 
 
+async def test_coordinator_of_a_quiet_group_hears_of_the_review_once_after_the_upgrade(world: World) -> None:
+    (ana,) = await create_group(world, members={"ana": "government"})
+    for line in ("/digest schedule never", '/action add "Chase the debtors" every:"every month" due:"in 25 days"'):
+        await ana.send(line)
+    await ana.send(PUBLISH, expect="prompt")
+    await ana.click("Publish these too")
+    await world.advance(days=7)
+    await world.app.store.write(lambda tx: setattr(groups.get_group_row(tx, 1), "has_unreviewed_texts", True))
+
+    for is_told in (True, False):
+        await world.restart()
+        assert ("written in private" in str((await world.advance(days=2)).list_dms("ana"))) is is_told
+
+
 @pytest.mark.postgres
 @pytest.mark.parametrize("is_public", [True, False])
 def test_upgrade_asks_only_public_groups_for_a_review(empty_database_url: str, is_public: bool) -> None:
