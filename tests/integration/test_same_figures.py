@@ -149,7 +149,9 @@ async def test_turnout_is_that_of_the_quorum_in_all_five_places(world: World, se
     assert read_turnout(open_card) == (counted.voted_count, counted.eligible_count)
     for text in while_open:
         assert list_turnouts(text, counted.eligible_count) == {counted.voted_count}, text
-    assent = re.search(r"Passed without objection\. (.*?\.)", closed[0])
+    # Where silence agrees, a pass counts who agreed instead of a turnout, also if an objection was settled.
+    passed = "Passed(?: without objection)?" if settings == "method:consensus" else "Passed without objection"
+    assent = re.search(rf"{passed}\. (.*?\.)", closed[0])
     for text in closed:
         assert list_turnouts(text, counted.eligible_count) == (set() if assent else {counted.voted_count}), text
         assert assent[1] in text if assent else "took part" not in text

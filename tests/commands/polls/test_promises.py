@@ -46,7 +46,7 @@ def read_promise(card: str) -> Ending:
         return Ending.NOTHING
     if re.search("facilitator (then determines|will determine)", card):
         return Ending.DETERMINATION
-    assert re.search("Passes on .* unless somebody objects|Final on|groups get three more working days", card), card
+    assert re.search("Passes on .* unless somebody objects|Final on|get three more working days", card), card
     return Ending.DECISION
 
 
