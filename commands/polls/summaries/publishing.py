@@ -14,6 +14,7 @@ from bot.i18n import Text
 from commands.polls.commands.closing import CancelPoll
 from commands.polls.commands.editing import EditPoll
 from commands.polls.domain.details import get_public_link
+from storage.charters import charters
 from storage.polls import poll_series
 from storage.polls.polls import Poll
 from storage.publication import list_unopened_polls
@@ -26,9 +27,11 @@ def list_lasting_texts(tx: UnitOfWork, group_id: int, now: datetime) -> Iterator
     for poll in (*list_unopened_polls(tx, group_id), *paused):
         recurrence = poll_series.find_recurrence(tx, poll.id)
         options = () if poll.method is VotingMethod.AVAILABILITY else poll.options
+        # A poll keeps its kind of decision, even if the rules no longer have it.
+        kind = "" if poll.purpose else charters.get_poll_charter(tx, poll.id).poll_kind or ""
         yield LastingText(
             poll.short_id,
-            (poll.question, poll.text, get_public_link(poll), *options),
+            (poll.question, poll.text, get_public_link(poll), *options, kind),
             make_edit_and_cancel_buttons(poll),
             tx.get_one(Poll, recurrence.series_id).short_id if recurrence else "",
         )

@@ -166,3 +166,12 @@ async def test_kind_that_is_being_voted_on_is_reviewed(world: World) -> None:
     await activate_group(world)
     assert "Vote by" in (await ana.send('/charter kind "Merger" threshold:2/3')).get_post()
     assert "Decision rules\n  Merger" in (await ana.send(PUBLISH, expect="prompt")).text
+
+
+@pytest.mark.parametrize("timing", ['opens:"in 6 days"', 'every:"every monday"'])
+async def test_removed_kind_is_reviewed_with_the_poll_that_keeps_it(world: World, timing: str) -> None:
+    (ana,) = await create_group(world, members={"ana": "government"})
+    await ana.send('/charter kind "Merger" threshold:2/3')
+    await ana.send(f'/poll "Go ahead?" kind:Merger {timing}')
+    await ana.send('/charter kind "Merger" remove:yes')
+    assert "Go ahead?\n  Merger" in (await ana.send(PUBLISH, expect="prompt")).text
