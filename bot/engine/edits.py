@@ -12,7 +12,7 @@ from bot.engine.forms import generate_form
 from bot.errors import FieldError, FormRequired, NothingChanged
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
-from bot.framework.params import ListParam, LongTextParam, TextParam
+from bot.framework.params import BoolParam, ListParam, LongTextParam, TextParam
 from bot.framework.shown_values import ShownValues
 from bot.framework.signature import GROUP_PARAM, SHOWN_ARGUMENT, CommandSignature, Param
 from bot.i18n import LazyText, Text
@@ -63,7 +63,8 @@ def reduce_to_changes(
         param for param, text in changed.items() if param.name in outdated and not stored.includes(param, text)
     ]
     if conflicts and not _has_outdated_precondition(signature, arguments, form):
-        raise _make_conflict_form(signature, arguments, conflicts)
+        stale = [param for param in submitted if param in unchanged and param.name in outdated]
+        raise _make_conflict_form(signature, arguments, conflicts, stale)
 
     current = fields_to_arguments({field.name: field.value for field in form.fields})
     dropped = {param.name for param in unchanged if not param.required}
@@ -90,12 +91,19 @@ def _has_outdated_precondition(signature: CommandSignature, arguments: Mapping[s
 
 
 def _make_conflict_form(
-    signature: CommandSignature, arguments: Mapping[str, str], conflicts: Collection[Param]
+    signature: CommandSignature, arguments: Mapping[str, str], conflicts: Collection[Param], stale: Collection[Param]
 ) -> FormRequired:
-    """Ask again with the user's other changes. The form's hook fills the emptied fields with the stored values."""
-    emptied = {param.name: "" for param in conflicts}
+    """Ask again with the user's other changes. The form's hook fills the emptied fields with the stored values.
+
+    `stale` are the fields that only someone else has changed. Slack redraws a field only if it has an error, which a
+    shared field of checkboxes cannot have. So those keep their first values, and still count as untouched.
+    """
+    errors = (
+        *(FieldError(param.name, _describe_conflict(param, arguments[param.name])) for param in conflicts),
+        *(FieldError(param.name, _CONFLICT) for param in stale if not isinstance(param.type, BoolParam)),
+    )
+    emptied = {error.field: "" for error in errors}
     shown = ShownValues.from_arguments(arguments).omit(emptied)
-    errors = tuple(FieldError(param.name, _describe_conflict(param, arguments[param.name])) for param in conflicts)
     return FormRequired(signature.path, {**emptied, SHOWN_ARGUMENT: shown.format_argument()}, errors)
 
 

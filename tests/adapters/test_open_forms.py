@@ -220,6 +220,25 @@ async def test_conflict_shows_the_other_value_and_keeps_what_was_typed(driver: F
     assert (await driver.open("meeting edit", {"meeting": "M-1"})).values == {**theirs, "when": later, "link": "Room 2"}
 
 
+@pytest.mark.parametrize(
+    ("meanwhile", "role", "office"),
+    [("member", "member", ""), ("facilitator office:Chair until:2027-05-31 vote:no", "facilitator", "Chair")],
+)
+async def test_conflict_also_shows_the_other_changes(
+    driver: FormDriver, meanwhile: str, role: str, office: str
+) -> None:
+    await prepare(driver, "member role Cleo facilitator office:Editor until:2027-03-31")
+    form = await driver.open("member role", {"who": "Cleo"})
+    await driver.run("ben", f"member role Cleo {meanwhile}")
+    theirs = (await driver.open("member role", {"who": "Cleo"})).values
+    form = await driver.submit(form, {"until": "2027-06-30"})
+    assert CONFLICT in form.text
+    assert (form.values["role"], form.values["office"]) == (role, office)
+
+    await driver.submit(form, {"until": "2027-06-30"})
+    assert (await driver.open("member role", {"who": "Cleo"})).values == {**theirs, "until": "2027-06-30"}
+
+
 HELD = 'meeting schedule "yesterday 15:00" about:Budget confirmed:yes'
 
 
