@@ -219,6 +219,9 @@ def _make_edited_copy(ctx: Context, command: EditReminder) -> Reminder:
             "This reminder does not repeat. Change its date to a schedule first, such as {example}.", example=example
         )
         raise invalid_argument_error(command.edited_series_fields[0], text)
+    if original.due_at is None and edited.due_at is None and ctx.is_edit_form and not is_new_time:
+        # The form still shows the date that the reminder had, which may well lie ahead.
+        raise invalid_argument_error("when", Text("This reminder has already ended."))
     if edited.due_at is None:
         raise invalid_argument_error("when", Text("This reminder would not be sent again. Enter a later date."))
     return edited

@@ -239,6 +239,13 @@ async def test_conflict_also_shows_the_other_changes(
     assert (await driver.open("member role", {"who": "Cleo"})).values == {**theirs, "until": "2027-06-30"}
 
 
+async def test_open_form_of_a_cancelled_reminder_says_that_it_has_ended(driver: FormDriver) -> None:
+    await prepare(driver, 'remind "Agenda" "in 3 days" to:group')
+    form = await driver.open("reminder edit", {"reminder": "N-1"})
+    await driver.run("ben", "reminder cancel N-1 reason:Done")
+    assert "This reminder has already ended." in (await driver.submit(form, {"text": "Own"})).text
+
+
 HELD = 'meeting schedule "yesterday 15:00" about:Budget confirmed:yes'
 
 
