@@ -17,6 +17,7 @@ from bot.blocks import Button, ButtonStyle, Select, SelectOption
 from bot.contracts.arguments import join_list
 from bot.framework.buttons import ButtonValues, make_undo_buttons_for_path
 from bot.framework.commands import Command
+from bot.framework.params import Cleared
 from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG, SKIP_CONFIRMATION_PARAM
 from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
@@ -66,6 +67,8 @@ def _format_value(value: Any) -> str:
             return "yes" if value else "no"
         case str() | int():
             return str(value)
+        case Cleared():
+            return value.value
         case datetime():
             return f"{value.astimezone(UTC):%Y-%m-%dT%H:%M}Z"
         case object(key=str(key)):

@@ -175,3 +175,28 @@ async def test_removed_kind_is_reviewed_with_the_poll_that_keeps_it(world: World
     await ana.send(f'/poll "Go ahead?" kind:Merger {timing}')
     await ana.send('/charter kind "Merger" remove:yes')
     assert "Go ahead?\n  Merger" in (await ana.send(PUBLISH, expect="prompt")).text
+
+
+@pytest.mark.parametrize(
+    "setting",
+    [
+        "name:Coffee",
+        "zone:Nairobi",
+        "stakeholders:none",
+        'stakeholders:"government, users"',
+        "speakers:first-come",
+        "joining:approval",
+        "about:none",
+        "about:Leaves",
+        "checklist:no",
+    ],
+)
+async def test_review_keeps_the_other_settings_of_its_line(world: World, setting: str) -> None:
+    ana = world.get_actor("ana")
+    await ana.send("/group create Tea")
+    await ana.send('/group settings about:"Our tea"')
+    await ana.send('/action add "Chase the debtors" every:"every friday"')
+    assert "Chase the debtors" in (await ana.send(f"{PUBLISH} {setting} confirmed:yes", expect="prompt")).text
+    await ana.click("Publish these too")
+    assert await world.read_db(lambda tx: groups.get_group_row(tx, 1).public_from)
+    assert (await ana.send(f"/group settings {setting} confirmed:yes", expect="any")).text == "Nothing was changed."
