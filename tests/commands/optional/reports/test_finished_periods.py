@@ -11,6 +11,7 @@ import pytest
 
 from adapters.web.services.pages import PublicPages
 from tests.support.harness import Actor, World
+from tests.support.plugins.fuzz import FUZZ_SEED
 from tests.support.scenarios.consensus_group import IETF, create_closed_poll, create_determined_decision
 from tests.support.scenarios.elections import cast_election_votes, import_electorate
 from tests.support.scenarios.groups import create_group, publish_group
@@ -178,8 +179,9 @@ async def test_figures_of_a_finished_month_stay_in_random_histories(world: World
             assert await read_figures(ana) == before, f"after step {step}"
     await ana.send('/poll cancel P-4 reason:"Enough" confirmed:yes')
     assert await read_figures(ana) == before
-    assert change_count >= 8
-    assert (await read_report(ana))["notes"]
+    if FUZZ_SEED is None:  # A fresh history may happen to change little.
+        assert change_count >= 8
+        assert (await read_report(ana))["notes"]
 
 
 async def test_report_lists_liaison_requests_and_subgroups_as_at_its_end(world: World) -> None:
