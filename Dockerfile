@@ -1,5 +1,5 @@
 # Convenor writes only to /data, so the rest of the container can be read-only.
-FROM python:3.13-slim
+FROM python:3.15-slim
 WORKDIR /source
 COPY requirements.txt ./
 RUN pip install --no-cache-dir --no-deps --require-hashes --requirement requirements.txt

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Create a virtual environment with the locked libraries and an editable Convenor, unless it is up to date.
 #
-# Usage: [PYTHON=python3.14] scripts/create_venv.sh FOLDER LOCK_FILE [ARGUMENT...]
+# Usage: [PYTHON=python3.15] scripts/create_venv.sh FOLDER LOCK_FILE [ARGUMENT...]
 #
 # Further arguments go to `uv pip install`, to add packages that are not locked.
 set -eu
@@ -20,9 +20,9 @@ case $system in
         ;;
 esac
 
-describe='import sys; print(sys.version_info[:2], sys.base_prefix); sys.exit(sys.version_info < (3, 11))'
+describe='import sys; print(sys.version_info[:2], sys.base_prefix); sys.exit(sys.version_info < (3, 15))'
 if ! interpreter=$("$python" -c "$describe" 2> /dev/null); then
-    echo "Convenor needs Python 3.11 or newer, and '$python' is older or missing."
+    echo "Convenor needs Python 3.15 or newer, and '$python' is older or missing."
     echo "Install a newer one, or name one that you have: export PYTHON=/path/to/python3"
     exit 1
 fi
