@@ -1,7 +1,5 @@
 """The entry point of `make bench`, which prints each measurement and writes it to `bench.json`."""
 
-from __future__ import annotations
-
 import json
 import logging
 import sys

@@ -5,8 +5,6 @@ twenty times a second, while another process sends an attack from benchmarks/att
 and stops by itself.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os
@@ -20,10 +18,10 @@ from datetime import UTC, datetime, timedelta
 from itertools import count
 from pathlib import Path
 from statistics import median
+from typing import override
 from urllib.parse import urlencode
 
 from aiohttp import ClientError, ClientSession, web
-from typing_extensions import override
 
 from adapters.common.links.claims import SessionClaims
 from adapters.common.links.signing import LinkSigner

@@ -4,8 +4,6 @@ Each attack repeats a few requests on many concurrent connections. benchmarks/ab
 measures the votes of other members.
 """
 
-from __future__ import annotations
-
 import asyncio
 import imaplib
 import json

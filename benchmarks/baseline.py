@@ -1,7 +1,5 @@
 """The time of an ordinary vote, in which aims are stated so that they depend less on the machine."""
 
-from __future__ import annotations
-
 import asyncio
 from statistics import median
 

@@ -1,7 +1,5 @@
 """Two hundred members vote on Slack within ten seconds, after a restart. Each call to Slack takes 100 ms."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from pathlib import Path

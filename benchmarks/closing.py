@@ -1,7 +1,5 @@
 """The time to close a poll with 100,000 votes."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterator

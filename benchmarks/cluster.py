@@ -4,8 +4,6 @@ First an instance is suspended while it holds a group's lock. Then it is killed 
 it has opened a secret poll, and the standby is promoted. Every confirmed vote must count exactly once.
 """
 
-from __future__ import annotations
-
 import asyncio
 import signal
 from collections import Counter, defaultdict

@@ -1,7 +1,5 @@
 """The slowest vote while twenty polls of 200 members close at the same time."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The time to build a coordinator's digest in a group with 5,000 members, 2,000 action items and 200 polls."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The wait for an inbox on Discord's gateway, for one member and with 50 requests at once."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterator

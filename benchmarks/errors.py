@@ -3,8 +3,6 @@
 Convenor logs a failed command or job and carries on. Failing is quick, so it would otherwise look like a gain.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import AsyncIterator, Iterator, Mapping
 from contextlib import asynccontextmanager, contextmanager

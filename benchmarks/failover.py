@@ -5,8 +5,6 @@ on the fake Slack and Discord. As a load balancer would, the test sends a reques
 other instance. Each request must take effect exactly once.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -9,8 +9,6 @@ PostgreSQL rows are omitted if no server is available.
 tests/benchmarks/test_faults.py is the short version.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import resource

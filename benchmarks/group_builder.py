@@ -1,7 +1,5 @@
 """Fast construction of a working group of any size, as the setup for a benchmark."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 from contextlib import contextmanager
 from dataclasses import replace

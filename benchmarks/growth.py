@@ -1,7 +1,5 @@
 """Growth: everyday commands with many groups and a long history, and a vote while a large poll opens."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from datetime import timedelta

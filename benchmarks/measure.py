@@ -1,7 +1,5 @@
 """Benchmark result types, and aggregation of several rounds into one figure."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Iterator, Sequence
@@ -9,11 +7,9 @@ from contextlib import contextmanager, suppress
 from dataclasses import asdict
 from pathlib import Path
 from statistics import median, quantiles
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.frozen import frozen
-
-R = TypeVar("R")
 
 ROUNDS = 5
 MAX_ANSWER_MS = 3000
@@ -97,7 +93,7 @@ def summarize_latencies(name: str, seconds: Sequence[float]) -> list[Measurement
     ]
 
 
-async def repeat_calls(client: Callable[[int], Awaitable[R]], calls: int, concurrency: int) -> list[R]:
+async def repeat_calls[R](client: Callable[[int], Awaitable[R]], calls: int, concurrency: int) -> list[R]:
     """Call `client(number)` from `concurrency` numbered tasks until there are `calls` results."""
     remaining = iter(range(calls))
 

@@ -1,7 +1,5 @@
 """Lost and duplicated messages when a group keeps working during an outage of Slack and Discord."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import AsyncIterator

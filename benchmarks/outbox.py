@@ -1,15 +1,12 @@
 """The cost of a long outbox: the delay of a new card, and the steps to claim a batch or find the next due time."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-
-from typing_extensions import override
+from typing import override
 
 from adapters.console.gateway import CONSOLE_PLATFORM, RecordingGateway
 from adapters.console.simulation import make_console_account

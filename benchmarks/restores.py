@@ -1,7 +1,5 @@
 """Restoring a backup taken at a random point, to check that it keeps its votes and changes no result silently."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from hashlib import sha256

@@ -4,8 +4,6 @@ Every instance is a process of its own. A proxy delays the database's responses.
 by the wall clock, because waiting is what they measure.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import time
@@ -122,8 +120,7 @@ class _DelayingProxy:
             if url.host
             else asyncio.open_unix_connection(f"{url.query['host']}/.s.PGSQL.{url.port or 5432}")
         )
-        # Python 3.11 logs an error for a connection's task that ends by cancellation.
-        with closing(to_client), closing(to_server), suppress(asyncio.CancelledError):
+        with closing(to_client), closing(to_server):
             await asyncio.gather(
                 self._forward(from_client, to_server, is_delayed=False),
                 self._forward(from_server, to_client, is_delayed=True),

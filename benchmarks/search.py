@@ -1,7 +1,5 @@
 """Search: its page against the dashboard, in a group that has held six polls a week for five years."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from pathlib import Path

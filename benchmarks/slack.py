@@ -4,8 +4,6 @@ Both run as subprocesses. The commands are a vote and an inbox with five consens
 while a large group's digest is being built continuously.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator

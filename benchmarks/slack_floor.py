@@ -1,7 +1,5 @@
 """The Slack baseline, a Bolt app that only acknowledges: `python -m benchmarks.slack_floor PORT API`."""
 
-from __future__ import annotations
-
 import sys
 from typing import Any
 

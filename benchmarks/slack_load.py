@@ -1,7 +1,5 @@
 """A minimal Slack that sends commands over HTTP. It checks only the replies, so that it costs little time."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """Startup time and idle memory of whole processes."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The members arrive one after the other, 200 of them within a minute. Each signs 
 running meeting open until the last one has finished, and votes. Convenor runs in a subprocess, as if behind a proxy.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import sys
@@ -103,7 +101,7 @@ class Room:
                 voted = await self._open(http, *poll.get_submission("Yes"))
                 assert "Your vote: Yes" in voted.visible_text, voted.visible_text
                 self.outcomes["voted"] += 1
-            except (ClientError, TimeoutError):
+            except ClientError, TimeoutError:
                 self.outcomes["refused"] += 1
             finally:
                 self.remaining -= 1
@@ -146,7 +144,7 @@ class Room:
                     await response.read()
                     etag = response.headers.get("ETag", "")
                     self.outcomes[f"card {response.status}"] += 1
-            except (ClientError, TimeoutError):
+            except ClientError, TimeoutError:
                 self.outcomes["refused"] += 1
             self.card_seconds.append(time.perf_counter() - started_at)
 

@@ -7,8 +7,6 @@ measured, because a week's results are sent with the messages of the next.
 To measure one size, as when comparing two checkouts: `python -m benchmarks.week 200`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import time

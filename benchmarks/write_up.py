@@ -4,8 +4,6 @@ Times are processor time, and the median of several meetings. The first meeting 
 statements. Both ways include their previews, but not the opening of forms, of which the separate commands need more.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The known reasons why a message was not delivered. Gateways report them, and the outbox stores them."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Final
 

@@ -3,8 +3,6 @@
 Like Python's bytecode, it is kept in `__pycache__`, and the program also works if that folder is read-only.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from hashlib import sha256

@@ -4,8 +4,6 @@ The names are stable, because operators have them in their files. All errors are
 with its variable and a remedy. Secrets are never shown.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import tomllib
@@ -18,7 +16,7 @@ from email.utils import unquote
 from functools import partial
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 from pathlib import Path
-from typing import Annotated, Any
+from typing import Annotated, Any, override
 from urllib.parse import urlsplit
 
 from dotenv.parser import parse_stream
@@ -31,7 +29,6 @@ from pydantic_settings import (
     SettingsConfigDict,
     SettingsError,
 )
-from typing_extensions import override
 
 from bot.contracts.webhooks import IpNetworks
 
@@ -521,7 +518,7 @@ def _read_env_file(file: Path) -> tuple[dict[str, Any], list[str]]:
         variables = {
             name.upper(): value for name, value in DotEnvSettingsSource(Settings, file, "utf-8-sig").env_vars.items()
         }
-    except (OSError, UnicodeDecodeError, SettingsError):
+    except OSError, UnicodeDecodeError, SettingsError:
         return {}, [f"{file.name} cannot be read. Give this user permission to read it, and save it as UTF-8 text."]
     # An empty value counts as absent.
     values = {name: value for name, value in variables.items() if name in FIELD_NAMES_BY_ENV_VARIABLE and value}
@@ -550,7 +547,7 @@ def _read_toml_file(file: Path) -> tuple[dict[str, Any], list[str]]:
         return {}, [f"{file.name} is not valid TOML: {broken}."]
     except RecursionError:
         return {}, [f"{file.name} is nested too deeply. Write each setting as name = value, on one line."]
-    except (OSError, UnicodeDecodeError):
+    except OSError, UnicodeDecodeError:
         return {}, [f"{file.name} cannot be read. Give this user permission to read it, and save it as UTF-8 text."]
     values: dict[str, Any] = {}
     errors: list[str] = []

@@ -1,7 +1,5 @@
 """Clocks and random keys. No other module reads the system's time or randomness directly."""
 
-from __future__ import annotations
-
 import time
 from base64 import urlsafe_b64encode
 from collections.abc import Callable

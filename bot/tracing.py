@@ -1,7 +1,5 @@
 """The log line that each command, job and delivery writes when it ends."""
 
-from __future__ import annotations
-
 import logging
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The parsing of JSON that somebody else wrote."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from typing import Any, Final

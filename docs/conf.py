@@ -4,8 +4,6 @@ The same Markdown is read in the repository and on Convenor's own pages, so it c
 here.
 """
 
-from __future__ import annotations
-
 import os
 import posixpath
 import re

@@ -1,7 +1,5 @@
 """The table of `make coverage`, from the output of `coverage json` on standard input."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections import Counter, defaultdict

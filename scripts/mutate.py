@@ -7,8 +7,6 @@ The score is a lower bound, because the tests of each mutant stop after `--secon
 skips decorated functions, which include all handlers. See docs/development/testing.md.
 """
 
-from __future__ import annotations
-
 import ast
 import gc
 import json

@@ -5,8 +5,6 @@ expected value is an instant, `ask: A | B` for an ambiguous phrase, the first oc
 or `refuse`. A result is *wrong* if the parser returned a different value without asking.
 """
 
-from __future__ import annotations
-
 import argparse
 import csv
 import json
@@ -68,7 +66,7 @@ def parse_row(row: CorpusRow) -> str | tuple[datetime, ...]:
         ).instant
     except AmbiguousDateError as error:
         return "ask: " + " | ".join(sorted(candidate.instant.isoformat() for _, candidate in error.candidates))
-    except (DateParseError, UnknownRecurrenceError):
+    except DateParseError, UnknownRecurrenceError:
         return "refuse"
     except ParseError:
         return "ask: "

@@ -5,8 +5,6 @@ result. The header of that file describes its columns. A line's effect is read f
 reply.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json
@@ -19,8 +17,7 @@ from datetime import datetime, time
 from enum import Enum
 from pathlib import Path
 from tempfile import TemporaryDirectory
-
-from typing_extensions import override
+from typing import override
 
 from bot.errors import ErrorCode
 from bot.frozen import frozen

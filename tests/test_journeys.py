@@ -4,8 +4,6 @@ Convenor runs as in production, with real threads and without modules. Only the 
 simulated. Each journey begins on Tuesday 1 December at 09:00 UTC, when Ana creates a group and Ben joins it.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 
 import pytest

@@ -4,8 +4,6 @@ After rewording a message, run `make approve` and read the difference. A convers
 in the group of Ana, Ben, Cleo and Dan. Lines above `---` prepare it, and are left out of its transcript.
 """
 
-from __future__ import annotations
-
 from textwrap import dedent
 
 import pytest

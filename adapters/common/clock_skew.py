@@ -1,7 +1,5 @@
 """Clock skew detection from the `Date` header of the platforms' HTTP responses."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from datetime import timedelta
 from email.utils import parsedate_to_datetime

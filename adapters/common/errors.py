@@ -1,7 +1,5 @@
 """Reporting of adapter errors, with one reference in both the log and the user's notice."""
 
-from __future__ import annotations
-
 import logging
 import re
 import ssl

@@ -1,7 +1,5 @@
 """Helpers for the routes of all adapters."""
 
-from __future__ import annotations
-
 from ipaddress import IPv6Address, ip_address, ip_network
 from typing import Final
 

@@ -3,13 +3,11 @@
 The trial uses the same gateway as the outbox, so a step that passes here also works for a group.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack
 from enum import StrEnum
-from typing import Final, Protocol, TypeVar
+from typing import Final, Protocol
 
 from adapters.common.errors import find_certificate_remedy
 from bot.addresses import AccountRef, ChannelRef, MessageRef
@@ -21,8 +19,6 @@ from bot.errors import GatewayError
 from bot.i18n import verbatim_text
 from bot.ports.gateways import CheckResult, Gateway
 from bot.system import generate_key
-
-R = TypeVar("R")
 
 STEP_TIMEOUT_SECONDS: Final = 20.0
 _ROUND_TRIP_TIMEOUT_SECONDS: Final = 160.0
@@ -129,7 +125,7 @@ class LiveCheck:
             content = MessageContent(sample.blocks, sample.locale, generate_key(), is_card=True, is_silent=True)
             await self._gateway.delete(await self._gateway.post(channel, content))
 
-    async def _run_step(
+    async def _run_step[R](
         self,
         step: LiveStep,
         call: Awaitable[R],

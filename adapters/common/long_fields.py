@@ -1,7 +1,5 @@
 """Texts that are too long for a chat's form. They are never shortened, because submitting would save that."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.contracts.form_fields import FormField

@@ -1,7 +1,5 @@
 """Long messages on Slack and Discord, with the first page in the channel and the others in its thread."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from itertools import count, takewhile

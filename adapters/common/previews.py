@@ -1,7 +1,5 @@
 """The parts of a full form and of its preview that are the same in every chat."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The choice of a forward proxy for outgoing connections."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 from urllib.request import getproxies, proxy_bypass
 

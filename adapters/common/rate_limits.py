@@ -1,7 +1,5 @@
 """In-memory rate limits, which are reset by a restart."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable

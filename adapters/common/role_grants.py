@@ -1,7 +1,5 @@
 """The record of who has a platform role because the bot gave it to them. The bot takes it from nobody else."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager
 from typing import Final

@@ -4,8 +4,6 @@
 Django, the locale is activated for the duration of a rendering, so imported macros need no context.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Iterable, Iterator
@@ -13,13 +11,12 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import datetime
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, override
 
 import jinja2
 from jinja2 import BytecodeCache, ChoiceLoader, Environment, PackageLoader, StrictUndefined
 from jinja2.bccache import Bucket
 from markupsafe import Markup
-from typing_extensions import override
 
 from adapters.common.html.block_layout import group_blocks, make_key_bar, make_row_bars
 from adapters.common.html.markdown import render_markdown

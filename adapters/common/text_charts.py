@@ -3,8 +3,6 @@
 The symbols come first, so that they start at the same edge in any font.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Final
 

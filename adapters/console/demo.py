@@ -3,8 +3,6 @@
 Every command is really executed, but only selected output is shown.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from collections.abc import Awaitable, Callable, Sequence

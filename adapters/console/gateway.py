@@ -1,7 +1,5 @@
 """The console's gateway, which records the bot's messages in memory."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from datetime import datetime

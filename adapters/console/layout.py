@@ -1,7 +1,5 @@
 """Plain text layout of a conversation: line wrapping, indentation and transcripts."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from adapters.console.simulation import StepPost, StepResult

@@ -3,8 +3,6 @@
 `convenor play`, `convenor demo`, the demo in the browser and the tests use it. It runs the real application.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 Any name is an account as soon as it is used.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence

@@ -3,8 +3,6 @@
 The invitation link, `convenor check` and the notices to coordinators are all derived from this module.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

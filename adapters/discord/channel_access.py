@@ -3,8 +3,6 @@
 discord.py computes this only for a guild and a member that it has loaded, and in HTTP mode it keeps neither.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 import discord

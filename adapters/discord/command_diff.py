@@ -1,7 +1,5 @@
 """Comparison of our application commands with those registered on Discord."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any, Final
 

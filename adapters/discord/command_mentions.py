@@ -1,7 +1,5 @@
 """Conversion of suggested commands to Discord's syntax: named options and clickable command mentions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

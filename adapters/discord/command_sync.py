@@ -1,7 +1,5 @@
 """Registration of the application commands with Discord."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Mapping, Sequence

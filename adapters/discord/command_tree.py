@@ -4,17 +4,14 @@ discord.py routes slash commands, autocomplete and context menus to the callback
 callback passes its values to the `InteractionDispatcher`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import json
 from collections.abc import Mapping
-from typing import Any, Final, Protocol
+from typing import Any, Final, Protocol, override
 
 import discord
 from discord import app_commands
-from typing_extensions import override
 
 from adapters.discord import internals
 from adapters.discord.manifest import (

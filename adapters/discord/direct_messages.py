@@ -4,8 +4,6 @@ A push notification shows `content`, but nothing of a message that is built from
 message cannot have buttons between its lines, so items and their buttons share a number.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final

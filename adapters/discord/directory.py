@@ -1,7 +1,5 @@
 """Lookup of users, roles and channels that an interaction refers to but does not describe."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import re
@@ -369,7 +367,7 @@ def _format_timestamp(match: re.Match[str]) -> str:
     """Format timestamp markup as a UTC time that the date parser accepts."""
     try:
         return f"{datetime.fromtimestamp(int(match[1]), UTC):%Y-%m-%d %H:%M} UTC"
-    except (OverflowError, ValueError, OSError):
+    except OverflowError, ValueError, OSError:
         return match[0]
 
 

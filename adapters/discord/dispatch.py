@@ -1,7 +1,5 @@
 """Conversion of Discord interactions to engine requests, and delivery of the responses in time."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import re
@@ -9,7 +7,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import Any, Final, Generic
+from typing import Any, Final
 
 import discord
 from discord import app_commands
@@ -39,7 +37,7 @@ from bot.framework.pagination import get_requested_page
 from bot.framework.payloads import decode_payload, decode_selection
 from bot.i18n import Text
 from bot.parse.tokenizer import UnclosedQuoteError, is_quoted_text, tokenize_line
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.rendering.user_input import sanitize_text
 
 log = logging.getLogger(__name__)
@@ -62,7 +60,7 @@ class InvalidInteractionError(ValueError):
     """
 
 
-class InteractionDispatcher(Generic[T]):
+class InteractionDispatcher[T: Transaction]:
     """The router that passes each interaction to the engine and sends the response."""
 
     def __init__(

@@ -1,7 +1,5 @@
 """Discord's error codes, and their translation to gateway errors."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

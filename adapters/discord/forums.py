@@ -1,7 +1,5 @@
 """Forum posts. A post shows its poll's status in a tag or, failing that, in its title."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, Final
 

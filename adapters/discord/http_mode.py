@@ -1,7 +1,5 @@
 """Receiving interactions over HTTP, with signature verification."""
 
-from __future__ import annotations
-
 import json
 import logging
 from collections.abc import Callable, Iterator
@@ -58,7 +56,7 @@ class InteractionsEndpoint:
         try:
             payload = json.loads(body)
             interaction_type = int(payload["type"])
-        except (ValueError, KeyError, TypeError, RecursionError):
+        except ValueError, KeyError, TypeError, RecursionError:
             log.warning("not an interaction", extra={"action": "invalid_interaction"})
             return Response(status_code=400)
         if interaction_type == discord.InteractionType.ping.value:
@@ -76,7 +74,7 @@ class InteractionsEndpoint:
             signature = bytes.fromhex(request.headers.get("x-signature-ed25519", ""))
             self._public_key.verify(signature, timestamp.encode() + body)
             signed_at = datetime.fromtimestamp(int(timestamp), self._clock.now().tzinfo)
-        except (InvalidSignature, ValueError, OverflowError, OSError):
+        except InvalidSignature, ValueError, OverflowError, OSError:
             return "a bad signature"
         if abs(self._clock.now() - signed_at) > MAX_SIGNATURE_AGE:
             return "signed at another time: it is an old request, or the clock of this machine is wrong"

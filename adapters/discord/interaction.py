@@ -1,7 +1,5 @@
 """Extraction of the user, channel and permissions from a Discord interaction."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ No other adapter module may use library internals; `tests/adapters/test_librarie
 here first if a discord.py upgrade breaks something. The Slack adapter uses no private APIs.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Mapping
 from typing import Any, Final
@@ -147,7 +145,7 @@ def _simplify_target_messages(data: dict[str, Any]) -> dict[str, Any]:
             }
             for key, message in data["resolved"]["messages"].items()
         }
-    except (KeyError, TypeError, AttributeError, ValueError):
+    except KeyError, TypeError, AttributeError, ValueError:
         messages = {}
     return {**data, "resolved": {"messages": messages}}
 

@@ -1,7 +1,5 @@
 """Discord's documented limits, not all of which discord.py checks. Lengths are in characters."""
 
-from __future__ import annotations
-
 from typing import Final
 
 MAX_TOTAL_COMPONENT_TEXT_LENGTH: Final = 4000

@@ -7,18 +7,15 @@ A dispatcher of our own would be slightly faster, but contributors who know disc
 in memory, because each button's payload is complete.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import sys
 from collections import Counter
 from collections.abc import Callable
-from typing import Any, Final
+from typing import Any, Final, override
 
 import discord
 from discord import app_commands
-from typing_extensions import override
 
 from adapters.common.clock_skew import add_clock_skew_tracing
 from adapters.common.errors import log_error_with_reference, render_error_notice

@@ -1,7 +1,5 @@
 """Discord's part of `convenor check --live`: its channel ids, default recipient and remedies."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Sequence

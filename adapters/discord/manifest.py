@@ -8,8 +8,6 @@ The rows are chosen by hand, because a picker with every command would be too lo
 are required, because Discord may drop text that is typed outside an option.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 from collections import defaultdict

@@ -1,13 +1,9 @@
 """Text formatting and escaping for Discord's Markdown."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import field
 from datetime import datetime
-from typing import Final
-
-from typing_extensions import override
+from typing import Final, override
 
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
 from adapters.discord.page_ids import PageIds

@@ -1,11 +1,9 @@
 """Reporting of guild changes to the engine: members, deleted roles, and channels that may be writable again."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from typing import Generic, cast
+from typing import cast
 
 import discord
 
@@ -18,11 +16,11 @@ from bot.contracts.interactions import Request, RequestSource, Response, SystemA
 from bot.contracts.platform_info import ChannelInfo, PlatformInfo
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES
 from bot.engine.dispatcher import Engine
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.system import generate_key
 
 
-class DiscordMemberEvents(Generic[T]):
+class DiscordMemberEvents[T: Transaction]:
     """The reporter of changes in guilds. It calls the engine in background tasks."""
 
     def __init__(self, engine: Engine[T]) -> None:

@@ -1,10 +1,8 @@
 """Rendering of forms as Discord modals, and parsing of submitted values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 import discord
 from discord import ui
@@ -43,7 +41,6 @@ _MENTION_FORMATS: Final = {
     discord.ComponentType.user_select.value: "<@{}>",
     discord.ComponentType.role_select.value: "<@&{}>",
 }
-_Option = TypeVar("_Option")
 
 _DATE_HINT: Final = Text("For example, “friday 15:00” or “in 3 days”.")
 
@@ -143,7 +140,7 @@ def _render_input(field: FormField, locale: UserLocale) -> ui.Item[Any]:
         [choice.label for choice in choices], lambda label: format_one_line(label, locale, MAX_CHOICE_LENGTH)
     )
 
-    def make_options(option_class: Callable[..., _Option]) -> list[_Option]:
+    def make_options[Option](option_class: Callable[..., Option]) -> list[Option]:
         return [
             option_class(
                 label=label,

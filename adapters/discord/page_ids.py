@@ -1,12 +1,8 @@
 """Message ids of multi-page messages, and the markers that identify pages in a channel's history."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Mapping
-from typing import Any, Final, Self
-
-from typing_extensions import override
+from typing import Any, Final, Self, override
 
 from adapters.common.pagination import MAX_MESSAGE_PAGES
 from bot.frozen import frozen

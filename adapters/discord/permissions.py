@@ -1,7 +1,5 @@
 """Checks that the bot can post in each group's channel."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping, Sequence
 from typing import Final
@@ -84,12 +82,12 @@ async def _check_guild(client: discord.Client, guild_id: str, channel_refs: Sequ
                 for channel_ref in channel_refs
                 for result in await _check_channel(client, channel_ref, bot_member, channels_by_id)
             ]
-    except (discord.NotFound, discord.Forbidden):
+    except discord.NotFound, discord.Forbidden:
         remedy = "Invite it again with the link above, or move its groups to other channels."
         return [CheckResult(subject, "Convenor is not a member", remedy)]
     except REQUEST_ERRORS as error:
         return [CheckResult(subject, f"could not be checked ({type(error).__name__})", "Try again in a minute.")]
-    except (KeyError, TypeError, ValueError, AttributeError):
+    except KeyError, TypeError, ValueError, AttributeError:
         return [CheckResult(subject, "Discord's response cannot be read", "Update Convenor.")]
 
 

@@ -3,8 +3,6 @@
 Its buttons post the draft, or open a modal with one of the `FormSpec.parts`, which leads back to the preview.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """Interaction responses: ephemeral messages, modals and autocomplete choices."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import Awaitable, Callable

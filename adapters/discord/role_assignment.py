@@ -1,7 +1,5 @@
 """Assignment of a guild role to whoever has the current turn in a rotation."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, Final
 

@@ -4,8 +4,6 @@ The whole guild can see an event, so none is created for a private channel. If t
 Events permission, the meeting has only its card, and the next change to it tries again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import datetime
 from typing import Any, Final

@@ -1,10 +1,6 @@
 """Discord's own terms, and plain text that uses them."""
 
-from __future__ import annotations
-
-from typing import Final
-
-from typing_extensions import override
+from typing import Final, override
 
 from bot.contracts.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup

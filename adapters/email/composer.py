@@ -1,11 +1,8 @@
 """Composing a message as a personal email, and recording what a reply to it would answer."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import Generic
 
 from adapters.common.links.claims import LinkClaims
 from adapters.common.links.signing import LinkSigner
@@ -26,12 +23,12 @@ from bot.framework.payloads import encode_payload
 from bot.framework.signature import GROUP_PARAM
 from bot.i18n import Text
 from bot.ports.clock import Clock
-from bot.ports.store import T, TrackedEmail
+from bot.ports.store import TrackedEmail, Transaction
 from bot.rendering.plain_text import list_numbered_buttons
 from bot.settings import Settings
 
 
-class EmailComposer(Generic[T]):
+class EmailComposer[T: Transaction]:
     """The builder of notifications, invitations and responses."""
 
     def __init__(self, settings: Settings, links: LinkSigner, clock: Clock) -> None:

@@ -1,14 +1,12 @@
 """Posts to a group's mailing list, which are threaded plain text and can be neither edited nor private."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
 from email.message import EmailMessage
 from email.utils import format_datetime
 from textwrap import TextWrapper
-from typing import Final, Generic
+from typing import Final
 
 from adapters.common.html.markup import EmailMarkup, EmailSubjectMarkup
 from adapters.email.smtp import BODY_POLICY
@@ -18,14 +16,14 @@ from bot.contracts.interactions import MessageContent
 from bot.domain.members import GroupProfile
 from bot.engine.platform import PlatformServices
 from bot.i18n import Text
-from bot.ports.store import T, TrackedEmail
+from bot.ports.store import TrackedEmail, Transaction
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_text, render_push_notification_text
 
 MAX_LINE_LENGTH: Final = 72
 
 
-class MailingListPostBuilder(Generic[T]):
+class MailingListPostBuilder[T: Transaction]:
     """A builder of emails for mailing lists. `url` is the site's public URL."""
 
     def __init__(self, url: str) -> None:

@@ -1,11 +1,9 @@
 """Turning a message's buttons into the personal links of its email."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import Final, Generic
+from typing import Final
 from urllib.parse import urlencode
 
 from adapters.common.command_paths import ANSWER_PATH, CHOICE_PARAM
@@ -23,14 +21,14 @@ from bot.engine.platform import PlatformServices
 from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG, CommandSignature
 from bot.i18n import LazyText, Link, Plural, ShortDateArg, Text
 from bot.ports.clock import Clock
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.rendering.plain_text import list_numbered_buttons
 
 LINK_VALIDITY_AFTER_DEADLINE: Final = timedelta(days=7)
 """How long a link stays valid after the deadline that its email is about."""
 
 
-class PersonalLinker(Generic[T]):
+class PersonalLinker[T: Transaction]:
     """The maker of an email's personal links."""
 
     def __init__(self, links: LinkSigner, clock: Clock, operator: str) -> None:

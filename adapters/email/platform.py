@@ -1,12 +1,10 @@
 """The email platform: sends by SMTP, and reads replies by IMAP."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from email import message_from_bytes
 from time import monotonic
-from typing import Final, Generic
+from typing import Final
 
 from adapters.common.errors import find_certificate_remedy
 from adapters.common.links.group_creation import GroupCreationPolicy, make_create_first_group_url
@@ -26,7 +24,7 @@ from bot.errors import GatewayError
 from bot.i18n import Text
 from bot.ports.clock import Clock
 from bot.ports.gateways import CheckResult
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.settings import Settings
 from bot.system import generate_key
 
@@ -34,7 +32,7 @@ TEST_EMAIL_ROUND_TRIP_TIMEOUT_SECONDS: Final = 60
 """How long `convenor check` waits for the email that it sends to itself."""
 
 
-class EmailPlatform(Generic[T]):
+class EmailPlatform[T: Transaction]:
     """The `Platform` for people without a chat account, and for mailing lists.
 
     A person has one account for email and the browser, so this platform delivers the messages to web accounts.

@@ -1,7 +1,5 @@
 """Poll texts in emails, which let people vote by reply without opening a page."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 
@@ -19,7 +17,7 @@ from bot.engine.dispatcher import Engine
 from bot.framework.signature import GROUP_PARAM
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.plain_text import list_numbered_buttons
 
@@ -42,7 +40,9 @@ def _is_vote(button: Button) -> bool:
     return button.path == VOTE_PATH or BALLOT_ARGUMENT in button.values
 
 
-async def load_poll_texts(engine: Engine[T], account: AccountRef, content: MessageContent) -> dict[str, PollText]:
+async def load_poll_texts[T: Transaction](
+    engine: Engine[T], account: AccountRef, content: MessageContent
+) -> dict[str, PollText]:
     """Return the polls on which a message asks for a vote, by key. Only its one question has a text."""
     votes: dict[str, dict[str, str]] = {}
     for button in filter(_is_vote, list_numbered_buttons(content.blocks)):
@@ -53,7 +53,7 @@ async def load_poll_texts(engine: Engine[T], account: AccountRef, content: Messa
     return {key: await _load_poll_text(engine, account, vote) for key, vote in votes.items()}
 
 
-async def _load_poll_text(engine: Engine[T], account: AccountRef, vote: Mapping[str, str]) -> PollText:
+async def _load_poll_text[T: Transaction](engine: Engine[T], account: AccountRef, vote: Mapping[str, str]) -> PollText:
     if vote.get(CHOICE_PARAM) == KEEP_VOTE_CHOICE:  # The poll's page has the changes, the text and both buttons.
         return PollText(answers=[(Text("Keep my vote"), KEEP_VOTE_CHOICE), (Text("Change vote"), "")])
     arguments = {name: vote.get(name, "") for name in (GROUP_PARAM, "poll", "hash")}

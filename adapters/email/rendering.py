@@ -1,7 +1,5 @@
 """The content of a personal email, and its rendering as plain text and HTML."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import field

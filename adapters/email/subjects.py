@@ -1,7 +1,5 @@
 """The subjects of emails."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from adapters.common.html.markup import EmailSubjectMarkup

@@ -4,8 +4,6 @@ Bolt's own authorisation looks up the sender's workspace, so guests in a shared 
 The tests of shared channels show this.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Looking up Slack users' accounts, names, locales and roles, with a one-hour cache."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import re

@@ -1,7 +1,5 @@
 """Classification of Slack's error codes."""
 
-from __future__ import annotations
-
 from aiohttp import ClientConnectorError, ClientError
 from slack_sdk.errors import SlackApiError, SlackClientError
 

@@ -4,8 +4,6 @@ A long message continues in its thread. The app does not read messages, so it ca
 delivered. A message that is sent again therefore says that it may be a duplicate.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress

@@ -3,12 +3,11 @@
 Unsigned, expired and malformed requests get a 4xx response.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 import re
 from collections.abc import Callable, Mapping
+from typing import override
 from urllib.parse import parse_qsl
 
 from fastapi import APIRouter, Request, Response
@@ -16,7 +15,6 @@ from fastapi.responses import PlainTextResponse
 from slack_bolt.adapter.fastapi.async_handler import AsyncSlackRequestHandler
 from slack_bolt.async_app import AsyncApp
 from slack_sdk import signature
-from typing_extensions import override
 
 from bot.ports.clock import Clock
 
@@ -77,7 +75,7 @@ class HttpModeHandler:
     def _has_valid_signature(self, body: bytes, headers: Mapping[str, str]) -> bool:
         try:
             return self._verifier.is_valid_request(body, dict(headers))
-        except (ValueError, TypeError, OverflowError):
+        except ValueError, TypeError, OverflowError:
             # The timestamp or the signature is malformed, or the body is not UTF-8.
             return False
 
@@ -92,7 +90,7 @@ def _is_slack_payload(body: bytes, content_type: str) -> bool:
                 return "command" in fields
             text = fields["payload"]
         payload = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     return isinstance(payload, dict) and isinstance(payload.get("type"), str)
 

@@ -1,12 +1,11 @@
 """The stores behind Bolt's OAuth flow. The SDK's own would keep tokens in plain text, so these use the vault."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import logging
 import time
 from datetime import timedelta
+from typing import override
 
 from itsdangerous import BadData, TimestampSigner
 from slack_sdk.oauth import OAuthStateUtils
@@ -14,7 +13,6 @@ from slack_sdk.oauth.installation_store import Bot
 from slack_sdk.oauth.installation_store import Installation as OAuthInstallation
 from slack_sdk.oauth.installation_store.async_installation_store import AsyncInstallationStore
 from slack_sdk.oauth.state_store.async_state_store import AsyncOAuthStateStore
-from typing_extensions import override
 
 from adapters.slack.workspaces import Installation
 from bot.ports.store import UnavailableError

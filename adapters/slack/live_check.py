@@ -1,7 +1,5 @@
 """Slack's part of `convenor check --live`: its channel ids, default recipient and remedies."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The Slack app manifest. docs/how-to/slack.md explains each scope."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Forwarding Slack events about membership and changed ids to the engine."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Mapping
 from itertools import islice

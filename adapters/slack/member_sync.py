@@ -4,8 +4,6 @@ This covers the members of private channels and user groups, deactivated account
 time zones.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable, Mapping
 from typing import Any, Final
 

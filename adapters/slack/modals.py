@@ -3,8 +3,6 @@
 A modal carries its context in `private_metadata` (see `ModalOrigin`), so it survives a restart.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, replace

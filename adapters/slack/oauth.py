@@ -3,8 +3,6 @@
 An installation link is valid once, in one browser, for ten minutes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable

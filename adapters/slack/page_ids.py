@@ -1,10 +1,6 @@
 """The stored message id of a post that may span several Slack messages."""
 
-from __future__ import annotations
-
-from typing import Self
-
-from typing_extensions import override
+from typing import Self, override
 
 from bot.frozen import frozen
 

@@ -1,7 +1,5 @@
 """Splitting long posts and replies into pages that fit Slack's limits."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 

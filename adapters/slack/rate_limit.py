@@ -1,7 +1,5 @@
 """Client-side rate limiting: one message per second in each channel, or longer after a Retry-After."""
 
-from __future__ import annotations
-
 import math
 import time
 

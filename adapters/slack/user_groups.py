@@ -1,12 +1,10 @@
 """Resolving Slack user groups to their members. This needs the `usergroups:read` scope."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import field, replace
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from slack_sdk.errors import SlackClientError
 
@@ -26,7 +24,6 @@ from bot.ports.store import UnavailableError
 from bot.rendering.user_input import sanitize_text
 
 log = logging.getLogger(__name__)
-T = TypeVar("T")
 
 USER_GROUPS_OAUTH_SCOPE: Final = "usergroups:read"
 _MENTION = re.compile(r"<!subteam\^([A-Z0-9]{2,20})(?:\|([^<>]*))?>")
@@ -203,7 +200,7 @@ def _matches_group(group_data: Mapping[str, Any], group_id: str, handle: str) ->
     return group_data.get("id") == group_id if group_id else str(group_data.get("handle") or "").casefold() == handle
 
 
-def _get_list(response: Any, name: str, item_type: type[T]) -> list[T]:
+def _get_list[T](response: Any, name: str, item_type: type[T]) -> list[T]:
     """Return a list from an API response, or raise `SlackClientError` if it is missing or malformed."""
     values = response.get(name)
     if not isinstance(values, list) or not all(isinstance(item, item_type) for item in values):

@@ -1,14 +1,12 @@
 """The workspaces that have installed the app, and Web API clients for them."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import os
 import time
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from typing import Any
+from typing import Any, override
 
 from aiohttp import ClientSession, ClientTimeout, TraceConfig
 from slack_sdk.errors import SlackClientError
@@ -16,7 +14,6 @@ from slack_sdk.http_retry.async_handler import AsyncRetryHandler
 from slack_sdk.http_retry.builtin_async_handlers import AsyncConnectionErrorRetryHandler
 from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.web.async_slack_response import AsyncSlackResponse
-from typing_extensions import override
 
 from adapters.common.clock_skew import add_clock_skew_tracing
 from adapters.common.errors import find_certificate_remedy

@@ -3,8 +3,6 @@
 Those that every page has call `get_site` themselves, because FastAPI analyses each dependency again for each route.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import nullcontext, suppress
 from dataclasses import replace

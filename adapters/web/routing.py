@@ -1,21 +1,18 @@
 """What the routers of all pages share: path convertors, error pages, redirects and the visitor's language."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import Callable, Coroutine, Mapping
 from datetime import timedelta
 from hashlib import sha256
 from string import ascii_uppercase
-from typing import Any, Final
+from typing import Any, Final, override
 from urllib.parse import quote, unquote, urlencode
 
 from fastapi import APIRouter, HTTPException, Request, Response
 from fastapi.routing import APIRoute
 from starlette.convertors import StringConvertor, register_url_convertor
 from starlette.requests import cookie_parser
-from typing_extensions import override
 
 from adapters.common.errors import log_error_with_reference
 from adapters.common.http import get_path, get_query

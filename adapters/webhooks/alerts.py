@@ -1,7 +1,5 @@
 """Operator alerts, which are sent to a Slack-compatible incoming webhook."""
 
-from __future__ import annotations
-
 from aiohttp import ClientError, ClientSession, ClientTimeout
 
 from adapters.common.proxy import find_proxy

@@ -1,7 +1,5 @@
 """Delivery of outgoing webhooks, signed according to Standard Webhooks (standardwebhooks.com)."""
 
-from __future__ import annotations
-
 import asyncio
 import hmac
 import socket

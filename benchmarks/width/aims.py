@@ -1,7 +1,5 @@
 """The aims of the operations, in votes, and the table that compares their costs with them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """Every read-only chat command and every suggestion of an entity, as the registry lists them, and the main changes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator, Iterator
 from datetime import timedelta

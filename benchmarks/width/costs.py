@@ -1,7 +1,5 @@
 """What an operation costs: its processor time, its statements and its longest write."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager

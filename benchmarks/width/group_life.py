@@ -3,8 +3,6 @@
 Everything goes through the engine, with its jobs and messages. `ana` coordinates, and `voter0` facilitates.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from datetime import datetime, time, timedelta

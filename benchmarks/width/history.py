@@ -5,8 +5,6 @@ last repetition, so everything after its start moves forward, including the pend
 too, and chained anew, so that it verifies. The file must have one group, and the period must leave nothing open.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import sqlite3

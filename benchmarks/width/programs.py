@@ -1,7 +1,5 @@
 """Every subcommand of `convenor` that reads a group. They run in this process, so starting Python is not included."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable, Iterator

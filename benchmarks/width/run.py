@@ -4,8 +4,6 @@ To time some operations in one group: `python -m benchmarks.width.run large "^GE
 "changes" and "jobs" select the chat commands that write, and the jobs of the following days.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import re

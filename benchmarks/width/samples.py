@@ -1,7 +1,5 @@
 """The values that stand for a parameter, such as one poll of each sort."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Mapping, Sequence
 from contextlib import closing

@@ -3,8 +3,6 @@
 To build them and print their paths: `python -m benchmarks.width.seeding`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import sqlite3

@@ -1,7 +1,5 @@
 """Every page, file and API read, as the routes list them, for the coordinator and for a visitor."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import timedelta

@@ -1,15 +1,11 @@
 """The argument parser of the `convenor` command line."""
 
-from __future__ import annotations
-
 import sys
 from argparse import ArgumentParser, ArgumentTypeError, Namespace, RawDescriptionHelpFormatter
 from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 from pathlib import Path
-from typing import NoReturn
-
-from typing_extensions import override
+from typing import NoReturn, override
 
 from bot import __version__
 from bot.app import deliveries, export, verify

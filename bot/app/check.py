@@ -1,7 +1,5 @@
 """`convenor check`: diagnosis of an installation, with a remedy for each problem."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections import Counter

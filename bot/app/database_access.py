@@ -1,15 +1,11 @@
 """Database access for the subcommands that work beside a running instance. Late imports keep `--help` fast."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from storage.db.database import Database
     from storage.session import UnitOfWork
-
-R = TypeVar("R")
 
 
 def open_database(url: str) -> Database:
@@ -24,7 +20,7 @@ def open_database(url: str) -> Database:
     return database
 
 
-def run_transaction(database: Database, work: Callable[[UnitOfWork], R], *, writes: bool) -> R:
+def run_transaction[R](database: Database, work: Callable[[UnitOfWork], R], *, writes: bool) -> R:
     """Run `work` in one transaction, and return its result."""
     import asyncio
 

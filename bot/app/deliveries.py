@@ -1,7 +1,5 @@
 """`convenor deliveries`: prints the delivery log. It only reads, so it works beside a running instance."""
 
-from __future__ import annotations
-
 import json
 import re
 from argparse import ArgumentParser, ArgumentTypeError, Namespace
@@ -49,7 +47,7 @@ def parse_since_option(text: str) -> timedelta | datetime:
     try:
         time = datetime.fromisoformat(text)
         return time.astimezone(UTC) if time.tzinfo else time.replace(tzinfo=UTC)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise ArgumentTypeError("use an age such as 12h or 2d, or a time such as 2026-12-01T09:00Z") from None
 
 
@@ -130,4 +128,4 @@ def _format_table(entries: Sequence[NamedNotification]) -> list[str]:
         reason = f"{notification.reason}: {REASON_LABELS[notification.reason].source}"
         rows.append((*columns, notification.short_id or "-", *names, reason))
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    return ["  ".join(map(str.ljust, row, widths, strict=True)).rstrip() for row in rows]

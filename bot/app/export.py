@@ -1,7 +1,5 @@
 """`convenor export`: writes a whole group or its calendar to a file. It works beside a running instance."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 from datetime import datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`convenor check --handover`: a page for the next operator, filled in with the details of this installation."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from urllib.parse import unquote, urlsplit

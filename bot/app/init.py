@@ -1,7 +1,5 @@
 """`convenor init`: asks for a platform's settings, tests them as `convenor check` does, and adds them to `.env`."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

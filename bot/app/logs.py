@@ -1,13 +1,10 @@
 """Log configuration. Modules log through the standard library, and structlog renders the records."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import Callable
 from functools import cached_property
-
-from typing_extensions import override
+from typing import override
 
 from bot.ports.store import UnavailableError
 

@@ -1,15 +1,12 @@
 """Prometheus metrics. `deploy/alerts.yaml` has example alert rules for them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from datetime import datetime
-from typing import Final
+from typing import Final, override
 
 from prometheus_client import CollectorRegistry, Histogram, Info, Metric, ProcessCollector, generate_latest
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily
 from prometheus_client.registry import Collector
-from typing_extensions import override
 
 from bot import __version__
 from bot.engine.dispatcher import Engine

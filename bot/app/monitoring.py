@@ -1,7 +1,5 @@
 """Alerts about persistent failures."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """Discovery of features and platforms in other packages, by entry point (see docs/development/extending.md)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from functools import cache
 from importlib.metadata import EntryPoint, entry_points

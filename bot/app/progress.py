@@ -1,7 +1,5 @@
 """Progress bars for the commands that can take long."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """`convenor restore`: resumes from a backup, and tells members what was lost."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from contextlib import closing, contextmanager

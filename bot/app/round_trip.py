@@ -1,15 +1,11 @@
 """The part of `convenor check --live` that proves that a click and a form reach Convenor."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Awaitable, Callable
 from contextlib import AsyncExitStack
 from tempfile import TemporaryDirectory
-from typing import Final, NoReturn
-
-from typing_extensions import override
+from typing import Final, NoReturn, override
 
 from adapters.web.http.server import HttpServer
 from bot.app.bootstrap import build_app

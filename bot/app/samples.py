@@ -3,8 +3,6 @@
 They come from a fictional group in a temporary database, so they hold none of the installation's data.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import replace
 from datetime import timedelta

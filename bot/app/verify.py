@@ -1,7 +1,5 @@
 """`convenor verify`: checks a downloaded audit log against a saved hash or file, without a database or server."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final

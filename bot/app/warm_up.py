@@ -3,8 +3,6 @@
 `make setup` and the Dockerfile run this module, so that a read-only installation has its compiled files too.
 """
 
-from __future__ import annotations
-
 import logging
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final

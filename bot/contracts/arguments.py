@@ -1,7 +1,5 @@
 """The text form of command arguments: quoting, lists and whole lines. `bot.parse.tokenizer` reads it back."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Final

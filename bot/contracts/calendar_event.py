@@ -1,7 +1,5 @@
 """Calendar events, from which feeds, email invitations and a server's scheduled events are rendered."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.frozen import frozen

@@ -1,7 +1,5 @@
 """The fields of a form, and how their values become arguments."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from datetime import datetime
 from enum import StrEnum

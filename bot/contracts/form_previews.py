@@ -1,7 +1,5 @@
 """What a form shows of its effect before it is submitted. Nothing in a preview has been stored."""
 
-from __future__ import annotations
-
 import math
 from datetime import date, datetime
 from enum import StrEnum

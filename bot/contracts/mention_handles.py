@@ -1,7 +1,5 @@
 """The one-word handles that stand for mentioned accounts in the text of a request."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container
 

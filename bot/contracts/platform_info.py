@@ -1,7 +1,5 @@
 """What a platform reports about a request, its author and the people mentioned in it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from enum import StrEnum

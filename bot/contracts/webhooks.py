@@ -1,7 +1,5 @@
 """The values and rules that the webhooks feature and the webhook gateway share."""
 
-from __future__ import annotations
-
 from dataclasses import field
 from datetime import datetime
 from ipaddress import IPv4Network, IPv6Address, IPv6Network, ip_address

@@ -1,7 +1,5 @@
 """Parsing of durations in the input languages: "half an hour", "90分钟"."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -5,11 +5,8 @@ languages to their `typed.toml`. Spellings are lower case and may have several w
 "" are ignored, and those of "vague" make a phrase unparseable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from functools import cache
-from types import MappingProxyType
 from typing import Final
 
 from bot.frozen import frozen
@@ -275,8 +272,8 @@ def get_date_keyword_table(language: str) -> KeywordTable:
     )
     answers = spellings | _invert_keywords(dates.get("asked", {}))
     return KeywordTable(
-        MappingProxyType(spellings),
-        MappingProxyType(answers),
+        frozendict(spellings),
+        frozendict(answers),
         max_words_per_keyword=max((len(spelling.split()) for spelling in answers), default=0),
         ordinal_suffixes=_parse_keyword_list(grammar.get("ordinals", "")),
         start_date_prefixes={normalize_keyword(words): left for words, left in grammar.get("since", {}).items()},
@@ -298,8 +295,8 @@ def _build_english_table() -> KeywordTable:
     )
     answers = spellings | _invert_keywords(ENGLISH_LENIENT_KEYWORDS)
     return KeywordTable(
-        MappingProxyType(spellings),
-        MappingProxyType(answers),
+        frozendict(spellings),
+        frozendict(answers),
         max_words_per_keyword=max(len(spelling.split()) for spelling in answers),
         ordinal_suffixes=frozenset(("st", "nd", "rd", "th")),
         start_date_prefixes=dict.fromkeys(ENGLISH_START_DATE_PREFIXES.split(", "), ""),

@@ -1,7 +1,5 @@
 """Moving a series together with one of its dates."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Calendar offsets, such as "72 h", "2d 3h", "une semaine" and "3 working days"."""
 
-from __future__ import annotations
-
 import re
 from calendar import monthrange
 from datetime import date, datetime, timedelta

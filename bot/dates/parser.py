@@ -1,7 +1,5 @@
 """The parser for complete date phrases, which combine a day, a time, a time zone and an offset in any order."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from datetime import UTC, date, datetime, time, timedelta
@@ -250,7 +248,7 @@ class _PhraseResolver:
         """List every instant that the phrase can mean, each with an unambiguous spelling."""
         try:
             candidates = tuple(self._iter_candidates())
-        except (OverflowError, ValueError):  # The result would be outside the supported range.
+        except OverflowError, ValueError:  # The result would be outside the supported range.
             return ()
         return candidates if all(_EARLIEST <= instant < _LATEST for _, instant in candidates) else ()
 

@@ -1,7 +1,5 @@
 """Predicates that recognise dates and recurrences in free text."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from datetime import UTC, date, datetime, timedelta

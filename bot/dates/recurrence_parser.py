@@ -18,8 +18,6 @@ occurrence. Ambiguity is an error: "every second tuesday" can mean every other w
 of each month.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

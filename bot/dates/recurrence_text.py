@@ -1,7 +1,5 @@
 """Translatable descriptions of recurrence rules."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from bot.dates.rrule import LAST_IN_MONTH, MONDAY_TO_FRIDAY, Frequency, RRule

@@ -1,7 +1,5 @@
 """The subset of RFC 5545 recurrence rules that can be described clearly in words."""
 
-from __future__ import annotations
-
 import re
 from calendar import monthrange
 from dataclasses import replace

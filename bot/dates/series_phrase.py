@@ -1,8 +1,6 @@
 """Parsing of a recurrence with its first and last day: "every monday starting 4 january until 1 march"."""
 
-from __future__ import annotations
-
-from typing_extensions import override
+from typing import override
 
 from bot.dates.predicates import parse_series_length, split_series_phrase
 from bot.dates.recurrence import Recurrence, parse_recurrence

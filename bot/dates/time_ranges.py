@@ -1,11 +1,7 @@
 """Parsing of a start and a duration in one phrase: "thursday 14:00-15:30", "2-3pm", "friday 10:00 for 2 hours"."""
 
-from __future__ import annotations
-
 import re
-from typing import Final
-
-from typing_extensions import override
+from typing import Final, override
 
 from bot.dates.durations import is_duration, parse_duration_minutes
 from bot.dates.predicates import is_date_or_recurrence, is_recurrence, parse_series_length, split_series_phrase

@@ -1,7 +1,5 @@
 """Parsing of times of day: "15:00", "3 pm", "15 h 30", "noon", "half past 5"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Translation of input into the terms of the date grammar: "Vendredi à 15h30" becomes "fri at 15 h 30"."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence

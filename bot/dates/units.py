@@ -1,7 +1,5 @@
 """Fixed lengths of time. A local day can be longer or shorter when the clocks change."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Final
 

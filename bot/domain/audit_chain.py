@@ -11,8 +11,6 @@ For a personal value, an entry contains only a hash with a separate salt. The va
 the chain, so both can be erased without breaking it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime

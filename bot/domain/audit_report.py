@@ -1,7 +1,5 @@
 """The result of verifying a group's audit log, and of comparing its tables with it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.domain.audit_chain import ValidChain

@@ -1,14 +1,10 @@
 """The value types of charter settings, and their conversion from and to text."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from datetime import timedelta
 from fractions import Fraction
-from typing import Any, Final
-
-from typing_extensions import override
+from typing import Any, Final, override
 
 from bot.domain.polls.quorums import Quorum, format_quorums, parse_quorums
 from bot.frozen import frozen

@@ -4,16 +4,11 @@ A charter is a named preset plus the group's overrides. It passes its counting r
 only the polls feature interprets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import field, fields, replace
 from datetime import timedelta
 from fractions import Fraction
-from types import MappingProxyType
-from typing import Any, Final, get_type_hints
-
-from typing_extensions import override
+from typing import Any, Final, get_type_hints, override
 
 from bot.domain.charter_values import (
     SETTING_PARSERS_BY_TYPE,
@@ -140,7 +135,7 @@ class PollPolicy:
         rules = {name: value if isinstance(value, int) else str(value) for name, value in values.items() if value}
         if self.designations:
             rules["is_determined_by_facilitator"] = 1
-        return MappingProxyType({"method": method, **rules})
+        return frozendict({"method": method, **rules})
 
     def get_specified_settings(self) -> dict[str, Any]:
         """Return the settings that are specified, by name."""

@@ -1,7 +1,5 @@
 """The speeds of notifications, the states of the delivery log, and the periods that features share."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from enum import StrEnum
 from typing import Final

@@ -4,8 +4,6 @@ Invitees count towards the quorum, so they must receive the question. But they h
 nobody may send them more than a few emails.
 """
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Final
 

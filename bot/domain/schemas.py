@@ -4,13 +4,11 @@ Conventions: an entity's `id` is its short id, such as "A-1". A state is an enum
 A time is an `AwareDatetime`, which is serialised as RFC 3339. What the viewer may not see is None.
 """
 
-from __future__ import annotations
-
 import re
 from abc import abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from datetime import UTC, date, datetime
-from typing import Annotated, ClassVar, Final, Generic, NamedTuple, Self, TypeVar
+from typing import Annotated, ClassVar, Final, NamedTuple, Self
 
 from pydantic import (
     AwareDatetime,
@@ -139,12 +137,9 @@ class Tabular(Schema):
         """List its header and its rows."""
 
 
-S = TypeVar("S", bound=Schema)
-
-
 # Pydantic searches the whole call stack for the source of each `CursorPage[...]`, which slows down every start.
 # A subclass whose fields have docstrings therefore sets `use_attribute_docstrings` itself.
-class CursorPage(Schema, Generic[S], use_attribute_docstrings=False):
+class CursorPage[S: Schema](Schema, use_attribute_docstrings=False):
     """One page of a list. A cursor names the last item of a page, so a new item shifts no page."""
 
     items: list[S]
@@ -157,7 +152,7 @@ class CursorPage(Schema, Generic[S], use_attribute_docstrings=False):
         return cls(items=list(items[:PAGE_SIZE]), next_cursor=next_cursor)
 
 
-class SinglePage(CursorPage[S], Generic[S]):
+class SinglePage[S: Schema](CursorPage[S]):
     """A list that a limit keeps short. It has the shape of any other list."""
 
     next_cursor: None = Field(default=None, description="Always null, because the list has only one page.")

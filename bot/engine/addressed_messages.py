@@ -1,7 +1,5 @@
 """Reading a chat message that is addressed to the bot: a mention or a direct message."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from typing import Any, Final

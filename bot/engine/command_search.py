@@ -1,7 +1,5 @@
 """The search for commands by name or description, for platforms that list only some of them."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 from bot.contracts.form_fields import Suggestion
@@ -19,13 +17,13 @@ from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import translate_command_word
 from bot.parse.command_finder import CommandMatch
 from bot.parse.parser import CommandParser
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 _MAX_QUERY_LENGTH = 100
 """Characters. Anything longer is a whole command, and not a search."""
 
 
-async def suggest_commands(engine: Engine[T], request: Request) -> Suggestions:
+async def suggest_commands[T: Transaction](engine: Engine[T], request: Request) -> Suggestions:
     """Suggest the commands that match `request.line` and that the caller may use. It never raises.
 
     Each value is a line to run. In a private conversation, the commands of all the caller's groups are suggested.
@@ -53,7 +51,7 @@ async def suggest_commands(engine: Engine[T], request: Request) -> Suggestions:
     return await read_suggestions(engine, request, suggest)
 
 
-def _list_matches(
+def _list_matches[T: Transaction](
     ctx: CommandContext[T], parser: CommandParser[T], line: str
 ) -> list[tuple[CommandSignature, Suggestion]]:
     """List the commands whose names begin with the line, then those whose names or descriptions have all its words."""
@@ -83,7 +81,7 @@ def _list_matches(
     return [*by_name, *by_words]
 
 
-def _find_command_with_arguments(parser: CommandParser[T], line: str) -> CommandMatch | None:
+def _find_command_with_arguments[T: Transaction](parser: CommandParser[T], line: str) -> CommandMatch | None:
     try:
         match = parser.find_command(line)
     except CommandError:

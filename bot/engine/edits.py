@@ -1,7 +1,5 @@
 """Edits: a submitted form is reduced to what its user has changed, and a command that changes nothing opens it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import MISSING, replace
 from typing import Final
@@ -19,13 +17,13 @@ from bot.i18n import LazyText, Text
 from bot.parse.parser import PreparedCommand, prepare_command
 from bot.parse.resolver import validate_arguments
 from bot.parse.values import convert_arguments, is_clearing
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.rendering.phrases import join_sentences
 
 _CONFLICT: Final = Text("Someone changed this while the form was open. Please check it, and save again.")
 
 
-def reduce_to_changes(
+def reduce_to_changes[T: Transaction](
     ctx: CommandContext[T], prepared: PreparedCommand[T]
 ) -> tuple[CommandContext[T], PreparedCommand[T]]:
     """Return a submitted edit form, and its context, without the fields that have come back as they were shown.
@@ -75,7 +73,9 @@ def reduce_to_changes(
     return replace(ctx, request=request), prepare_command(request, prepared.handler, reduced)
 
 
-def _make_current_form(ctx: CommandContext[T], signature: CommandSignature, arguments: Mapping[str, str]) -> Form:
+def _make_current_form[T: Transaction](
+    ctx: CommandContext[T], signature: CommandSignature, arguments: Mapping[str, str]
+) -> Form:
     """Make the form as it would open now."""
     names = (GROUP_PARAM, *(param.name for param in signature.target_params))
     target = {name: arguments[name] for name in names if name in arguments}
@@ -114,7 +114,7 @@ def _describe_conflict(param: Param, text: str) -> LazyText:
     return join_sentences(_CONFLICT, Text("You wrote: “{text}”", text=text))
 
 
-def require_edit_values(ctx: CommandContext[T], signature: CommandSignature, command: Command) -> None:
+def require_edit_values[T: Transaction](ctx: CommandContext[T], signature: CommandSignature, command: Command) -> None:
     """Check that an edit gives more than its item. An API client has no form, so its edit just changes nothing.
 
     Raises:

@@ -3,8 +3,6 @@
 A submitted form leaves an empty draft, which the check finds in the database. That grants nothing, so anyone may do it.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final
 
@@ -12,7 +10,7 @@ from bot.blocks import Paragraph
 from bot.contracts.form_fields import FormField
 from bot.contracts.interactions import Form, Reply, Request, RequestSource, Response
 from bot.i18n import verbatim_text
-from bot.ports.store import Draft, Store, T
+from bot.ports.store import Draft, Store, Transaction
 
 LIVE_CHECK_DRAFT_PREFIX: Final = "live-check-"
 """The beginning of the test form's draft key, which is all that a Discord modal sends back."""
@@ -24,7 +22,7 @@ def find_live_check_key(request: Request) -> str | None:
     return key if key.startswith(LIVE_CHECK_DRAFT_PREFIX) and request.channel.is_on_chat_platform else None
 
 
-async def answer_live_check(request: Request, key: str, store: Store[T], now: datetime) -> Response:
+async def answer_live_check[T: Transaction](request: Request, key: str, store: Store[T], now: datetime) -> Response:
     """Open the test form for a click, or record that it was submitted."""
     if request.source is not RequestSource.FORM:
         return Form("", verbatim_text("Convenor test"), (FormField("word", verbatim_text("Enter any word")),), key)

@@ -1,20 +1,18 @@
 """The changes to a caller's membership that their request reveals, such as the loss of a platform role."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from bot.addresses import AccountRef
 from bot.domain.members import RoleSyncMode
 from bot.framework.context import CommandContext
 from bot.framework.member_events import MemberStatusReported
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
-ContextFactory = Callable[[], CommandContext[T]]
+type ContextFactory[T: Transaction] = Callable[[], CommandContext[T]]
 """Reads the caller's context afresh, for use after an event may have changed their membership."""
 
 
-def sync_membership(make_context: ContextFactory[T]) -> CommandContext[T]:
+def sync_membership[T: Transaction](make_context: ContextFactory[T]) -> CommandContext[T]:
     """Apply what the platform reports about the caller, and return their context. It needs a writing transaction."""
     ctx = make_context()
     if not may_change_membership(ctx):
@@ -23,7 +21,7 @@ def sync_membership(make_context: ContextFactory[T]) -> CommandContext[T]:
     return make_context()
 
 
-def may_change_membership(ctx: CommandContext[T]) -> bool:
+def may_change_membership[T: Transaction](ctx: CommandContext[T]) -> bool:
     """Return whether the platform's report may give the caller a membership or end it. It rarely does."""
     group = ctx.group_or_none
     membership = ctx.membership_or_none
@@ -39,7 +37,7 @@ def may_change_membership(ctx: CommandContext[T]) -> bool:
     return status.has_role(membership.platform_role_id) is not True
 
 
-def has_membership_status_changed(ctx: CommandContext[T]) -> bool:
+def has_membership_status_changed[T: Transaction](ctx: CommandContext[T]) -> bool:
     """Return whether the platform reports that a deactivated caller is back, or that a member lost their role."""
     status = ctx.request.platform_info.member_status
     membership = ctx.membership_or_none

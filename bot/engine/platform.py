@@ -1,9 +1,7 @@
 """The interface between the application and a platform adapter."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
-from typing import Generic, Protocol, runtime_checkable
+from typing import Protocol, runtime_checkable
 
 from bot.addresses import ChannelRef
 from bot.blocks import Button
@@ -12,7 +10,7 @@ from bot.engine.dispatcher import Engine
 from bot.frozen import frozen
 from bot.ports.clock import Clock
 from bot.ports.gateways import CheckResult, Gateway
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.ports.vault import Vault
 
 
@@ -21,7 +19,7 @@ class PlatformSettingsError(Exception):
 
 
 @frozen(kw_only=True)
-class PlatformServices(Generic[T]):
+class PlatformServices[T: Transaction]:
     """The application's services that a platform may use while it runs."""
 
     engine: Engine[T]
@@ -33,7 +31,7 @@ class PlatformServices(Generic[T]):
     """Tells the operator that the platform with this display name is now receiving requests."""
 
 
-class Platform(Protocol[T]):
+class Platform[T: Transaction](Protocol):
     """An adapter for a chat platform.
 
     The class of a third-party platform may also have the attribute `capabilities`, a `PlatformCapabilities`.

@@ -1,7 +1,5 @@
 """Step 5 of the engine: a result becomes the response, and an error is explained with a way forward."""
 
-from __future__ import annotations
-
 import logging
 from contextlib import suppress
 from dataclasses import replace
@@ -22,12 +20,12 @@ from bot.framework.delivery_status import add_delivery_status
 from bot.framework.permissions import drop_refused_buttons
 from bot.i18n.catalog import find_supported_language
 from bot.parse.parser import PreparedCommand
-from bot.ports.store import CommitOutcomeUnknownError, T, UnavailableError
+from bot.ports.store import CommitOutcomeUnknownError, Transaction, UnavailableError
 
 log = logging.getLogger(__name__)
 
 
-async def build_reply(
+async def build_reply[T: Transaction](
     db: Transactions[T],
     prepared: PreparedCommand[T],
     result: ExecutionResult | CommandError | FormRequired,
@@ -55,7 +53,7 @@ async def build_reply(
     return await add_delivery_status(reply, messages, db.store, db.clock, max_delivery_wait)
 
 
-async def reply_with_form(
+async def reply_with_form[T: Transaction](
     db: Transactions[T], request: Request, errors: tuple[FieldError, ...] = (), *, save_draft: bool = True
 ) -> Response:
     """Return a new form for a request's command, or the reason why the caller may not use it."""
@@ -68,7 +66,9 @@ async def reply_with_form(
         return await report_error(db, error, request, request.path)
 
 
-async def _explain_error(db: Transactions[T], prepared: PreparedCommand[T], error: CommandError) -> Response:
+async def _explain_error[T: Transaction](
+    db: Transactions[T], prepared: PreparedCommand[T], error: CommandError
+) -> Response:
     """Explain an error, and offer a way forward: its remedy, or a correction of the input."""
     if error.has_remedy:
         return await db.write(prepared, partial(offer_remedies, error=error))
@@ -83,7 +83,7 @@ async def _explain_error(db: Transactions[T], prepared: PreparedCommand[T], erro
         return reply
 
 
-async def _ask_for_correction(
+async def _ask_for_correction[T: Transaction](
     db: Transactions[T], prepared: PreparedCommand[T], error: CommandError, reply: Reply
 ) -> Response:
     """Ask for a missing or invalid argument, with a form or with buttons. Any other error keeps its reply."""
@@ -106,7 +106,7 @@ async def _ask_for_correction(
     return await db.write(fresh, lambda ctx, _: prompts.offer_corrections(ctx, reply, prepared))
 
 
-async def report_error(db: Transactions[T], error: Exception, request: Request, path: str) -> Reply:
+async def report_error[T: Transaction](db: Transactions[T], error: Exception, request: Request, path: str) -> Reply:
     """Turn an exception into a reply. A bug is logged under a reference that the user can quote."""
     if isinstance(error, CommandError):
         return error_replies.render_command_error(error, await db.get_locale(request))
@@ -123,7 +123,7 @@ async def report_error(db: Transactions[T], error: Exception, request: Request, 
     return error_replies.render_internal_error(reference, await db.get_locale(request))
 
 
-async def _refresh_outdated_card(db: Transactions[T], prepared: PreparedCommand[T]) -> None:
+async def _refresh_outdated_card[T: Transaction](db: Transactions[T], prepared: PreparedCommand[T]) -> None:
     """Retry the refused edit of the card whose entity a click concerns.
 
     Normally the entity's next change does that. A closed poll has none, so its card would invite votes for ever.

@@ -1,7 +1,5 @@
 """Whether a change reaches one date of a series or all later ones: the engine asks, or says which."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast
@@ -22,7 +20,7 @@ from bot.framework.signature import GROUP_PARAM, SKIP_CONFIRMATION_PARAM, get_si
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Text
 from bot.parse.parser import PreparedCommand
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.rendering.phrases import join_sentences
 from bot.rendering.truncation import truncate_text
 
@@ -39,7 +37,7 @@ class _Target:
     occurrence: Occurrence
 
 
-def execute_with_reach(ctx: CommandContext[T], prepared: PreparedCommand[T], command: Command) -> Reply:
+def execute_with_reach[T: Transaction](ctx: CommandContext[T], prepared: PreparedCommand[T], command: Command) -> Reply:
     """Ask which dates a change should reach, if that is open. Otherwise execute it, and say which it has reached.
 
     Neither **Undo** nor an API client is asked. Their handler gets None for `series`, unless they give it.
@@ -78,13 +76,15 @@ def execute_with_reach(ctx: CommandContext[T], prepared: PreparedCommand[T], com
     return replace(reply, blocks=(*reply.blocks[: len(reply.blocks) - len(buttons)], Footnote(statement), *buttons))
 
 
-def _skips_questions(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
+def _skips_questions[T: Transaction](ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
     """Return whether the caller has typed `confirmed:yes`. A button that confirms the command marks its value."""
     is_typed = not prepared.raw_arguments.get(SKIP_CONFIRMATION_PARAM, "").startswith(ENTITY_KEY_PREFIX)
     return ctx.is_typed_command and is_typed and bool(prepared.converted_values.get(SKIP_CONFIRMATION_PARAM))
 
 
-def _find_target(ctx: CommandContext[T], handler: Handler[T], values: Mapping[str, Any]) -> _Target | None:
+def _find_target[T: Transaction](
+    ctx: CommandContext[T], handler: Handler[T], values: Mapping[str, Any]
+) -> _Target | None:
     param = get_signature(handler.command).entity_param
     if param is None or not isinstance(param.type, EntityParam) or values.get(param.attribute_name) is None:
         return None
@@ -99,7 +99,9 @@ def _state_parts(occurrence: Occurrence, parts: Sequence[PartReach]) -> LazyText
     return join_sentences(*lines)
 
 
-def _ask(ctx: CommandContext[T], prepared: PreparedCommand[T], target: _Target, fixed: Sequence[PartReach]) -> Reply:
+def _ask[T: Transaction](
+    ctx: CommandContext[T], prepared: PreparedCommand[T], target: _Target, fixed: Sequence[PartReach]
+) -> Reply:
     """Save the command in a draft, and offer both answers. `fixed` are the parts that the answer does not affect."""
     arguments = {
         **prepared.raw_arguments,
@@ -130,7 +132,9 @@ def _list_answers(occurrence: Occurrence) -> tuple[Suggestion, ...]:
     )
 
 
-def state_only_reach(ctx: CommandContext[T], handler: Handler[T], values: Mapping[str, Any]) -> LazyText | None:
+def state_only_reach[T: Transaction](
+    ctx: CommandContext[T], handler: Handler[T], values: Mapping[str, Any]
+) -> LazyText | None:
     """Say which dates a command reaches, if it has no choice and its entity, among the resolved `values`, repeats."""
     if handler.reach is not Reach.THIS_ONE and handler.reach is not Reach.ALL_LATER:
         return None
@@ -138,7 +142,9 @@ def state_only_reach(ctx: CommandContext[T], handler: Handler[T], values: Mappin
     return target.occurrence.state_reach(handler.reach) if target else None
 
 
-def add_reach_to_form(ctx: CommandContext[T], handler: Handler[T], values: Mapping[str, Any], form: Form) -> Form:
+def add_reach_to_form[T: Transaction](
+    ctx: CommandContext[T], handler: Handler[T], values: Mapping[str, Any], form: Form
+) -> Form:
     """State the only possible reach. An answer that was given before the form opened gets the question's words."""
     if form.find_field(REACH_PARAM_NAME) and (target := _find_target(ctx, handler, values)):
         form = form.update_field(REACH_PARAM_NAME, choices=_list_answers(target.occurrence))

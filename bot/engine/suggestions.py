@@ -1,7 +1,5 @@
 """Suggested values of a parameter, for autocomplete and for the menus of forms."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from functools import partial
@@ -36,7 +34,7 @@ from bot.parse.dates import make_ambiguity_prompt, parse_instant, parse_past_day
 from bot.parse.resolver import resolve_arguments
 from bot.parse.schedule import complete_reschedule_phrase, parse_schedule, parse_schedules
 from bot.parse.values import DEFAULT_CHOICE_KEYWORD, ArgumentConversionError, convert_arguments
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.rendering.local_time import localize_datetime
 from bot.rendering.phrases import join_facts
 
@@ -57,7 +55,7 @@ _SUGGESTED_PAST_DAYS: Final = (
 )
 
 
-def list_allowed_suggestions(
+def list_allowed_suggestions[T: Transaction](
     ctx: CommandContext[T], signature: CommandSignature, param: Param, prefix: str
 ) -> Sequence[Suggestion]:
     """Check the caller's permission, and list the suggestions for a parameter.
@@ -74,7 +72,7 @@ def list_allowed_suggestions(
     return list_suggestions(ctx, signature, param, prefix)
 
 
-def list_suggestions(
+def list_suggestions[T: Transaction](
     ctx: CommandContext[T], signature: CommandSignature, param: Param, prefix: str
 ) -> Sequence[Suggestion]:
     """List the values of a parameter that match what has been typed so far, up to `MAX_MENU_OPTIONS`.
@@ -120,7 +118,7 @@ def list_suggestions(
     return choices[:MAX_MENU_OPTIONS]
 
 
-def _suggest_choices(ctx: CommandContext[T], param_type: ChoiceParam, prefix: str) -> list[Suggestion]:
+def _suggest_choices[T: Transaction](ctx: CommandContext[T], param_type: ChoiceParam, prefix: str) -> list[Suggestion]:
     """Suggest the choices whose module is on. If some have a label, the others appear only once something is typed."""
     folded = prefix.casefold()
     labels = dict(param_type.labels)
@@ -140,7 +138,7 @@ def _suggest_choices(ctx: CommandContext[T], param_type: ChoiceParam, prefix: st
     return suggestions
 
 
-def _suggest_dates(ctx: CommandContext[T], param_type: DateTimeParam, prefix: str) -> list[Suggestion]:
+def _suggest_dates[T: Transaction](ctx: CommandContext[T], param_type: DateTimeParam, prefix: str) -> list[Suggestion]:
     """Suggest the meaning of what was typed, followed by the usual dates that contain it."""
     by_value = {typed.value: typed for typed in _suggest_typed_date(ctx, param_type, prefix)}
     for preset in _list_preset_dates(ctx, param_type):
@@ -149,7 +147,7 @@ def _suggest_dates(ctx: CommandContext[T], param_type: DateTimeParam, prefix: st
     return list(by_value.values())
 
 
-def _resolve_other_arguments(ctx: CommandContext[T], signature: CommandSignature) -> dict[str, Any]:
+def _resolve_other_arguments[T: Transaction](ctx: CommandContext[T], signature: CommandSignature) -> dict[str, Any]:
     """Resolve the valid arguments that have been entered so far. An omitted id means the only possible entity."""
     arguments = dict(ctx.request.arguments)
     if (param := signature.entity_param) and not arguments.get(param.name):
@@ -159,7 +157,7 @@ def _resolve_other_arguments(ctx: CommandContext[T], signature: CommandSignature
     return resolve_arguments(ctx, signature, convert_arguments(signature, arguments)[0])[0]
 
 
-def _suggest_typed_schedule(
+def _suggest_typed_schedule[T: Transaction](
     ctx: CommandContext[T], signature: CommandSignature, param: Param, text: str
 ) -> Sequence[Suggestion]:
     """Suggest the meaning of a start time that may repeat. For a recurrence, the first occurrence is shown."""
@@ -171,20 +169,20 @@ def _suggest_typed_schedule(
             parsed = parse_schedules(ctx, param.type, phrase, entity)
         else:
             parsed = parse_schedule(ctx, text, ctx.locale.timezone)
-    except (ArgumentConversionError, CommandError):
+    except ArgumentConversionError, CommandError:
         return ()
     schedules = parsed if isinstance(parsed, tuple) else (parsed,)
     starts = [_format_understood_date(ctx, schedule.due_at, has_time=schedule.has_time) for schedule in schedules]
     return (Suggestion(text, verbatim_text(text), verbatim_text(" | ".join(starts))),)
 
 
-def _format_understood_date(ctx: CommandContext[T], instant: datetime, *, has_time: bool) -> str:
+def _format_understood_date[T: Transaction](ctx: CommandContext[T], instant: datetime, *, has_time: bool) -> str:
     local = localize_datetime(instant, ctx.locale)[0]
     day = format_weekday_date(local, ctx.locale.language)
     return f"{day}, {local:%H:%M}" if has_time else day
 
 
-def _list_preset_dates(ctx: CommandContext[T], param_type: DateTimeParam) -> list[Suggestion]:
+def _list_preset_dates[T: Transaction](ctx: CommandContext[T], param_type: DateTimeParam) -> list[Suggestion]:
     suggestions = []
     for text, label in _SUGGESTED_PAST_DAYS if param_type.is_past else SUGGESTED_DATES:
         instant = _parse_date(ctx, param_type, text)
@@ -198,20 +196,22 @@ def _list_preset_dates(ctx: CommandContext[T], param_type: DateTimeParam) -> lis
     return suggestions
 
 
-def _parse_date(ctx: CommandContext[T], param_type: DateTimeParam, text: str) -> datetime:
+def _parse_date[T: Transaction](ctx: CommandContext[T], param_type: DateTimeParam, text: str) -> datetime:
     if param_type.is_past:
         return parse_past_day(text, ctx.locale, ctx.now)
     return parse_instant(text, ctx.locale, ctx.now, param_type.boundary)
 
 
-def _suggest_typed_date(ctx: CommandContext[T], param_type: DateTimeParam, text: str) -> Iterable[Suggestion]:
+def _suggest_typed_date[T: Transaction](
+    ctx: CommandContext[T], param_type: DateTimeParam, text: str
+) -> Iterable[Suggestion]:
     """Suggest the meaning of a partly typed date, such as "Friday 11 December, 23:59", or each if it is ambiguous."""
     try:
         parsed = _parse_date(ctx, param_type, text)
     except AmbiguousDateError as ambiguous:
         readings = make_ambiguity_prompt(ambiguous, ctx.locale)[1]
         return [Suggestion(value, verbatim_text(value), label) for label, value in readings]
-    except (ValueError, ArgumentConversionError):
+    except ValueError, ArgumentConversionError:
         return ()
     if parsed <= ctx.now and not param_type.is_past:
         return ()

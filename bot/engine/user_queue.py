@@ -1,7 +1,5 @@
 """Per-user request queues, which stop one user from delaying others."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Hashable
 from contextlib import asynccontextmanager

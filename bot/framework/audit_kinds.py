@@ -1,7 +1,5 @@
 """The kinds of audit entry. Each is declared as an `OrdinaryAct` or as a `PrivilegedAct`, which reports list."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import KW_ONLY
 from enum import Enum, auto

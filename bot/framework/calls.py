@@ -5,8 +5,6 @@
 mypy checks the names and types of the arguments of `functools.partial`, and allows required ones to be missing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -25,7 +23,7 @@ from bot.ids import ParticipantNumber
 Call = Callable[..., Command]
 """A command's class, or a `partial` of it with some of its arguments. Arguments that are None are left out."""
 
-SELECTED: Any = object()
+SELECTED: Any = sentinel("SELECTED")
 """The placeholder for the argument that a user picks from a menu (`select_for`)."""
 
 

@@ -3,8 +3,6 @@
 The wording is shared by the reply to the command that queued the message and by the coordinators' inbox.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -22,7 +20,7 @@ from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_text_args
 from bot.ports.clock import Clock
 from bot.ports.queues import OutageStatus, PendingDelivery, QueuedMessage
-from bot.ports.store import Store, T, UnavailableError
+from bot.ports.store import Store, Transaction, UnavailableError
 
 MAX_DELIVERY_WAIT: Final = timedelta(seconds=1.5)
 """How long a reply waits to learn whether its messages were posted."""
@@ -41,7 +39,7 @@ _PERMANENT_FAILURES: Final = (
 )
 
 
-async def add_delivery_status(
+async def add_delivery_status[T: Transaction](
     reply: Reply, messages: Sequence[QueuedMessage], store: Store[T], clock: Clock, max_wait: timedelta
 ) -> Reply:
     """Wait briefly for a command's messages to be sent, and add any delay or failure to its reply.
@@ -120,7 +118,7 @@ class _DeliveryTracker:
         # A reply that says "Posted" is worth delaying until that is known to be true.
         self._channel_deadline = started_at + max_wait * (3 if says_posted or self.edits else 1)
 
-    def read_status(self, tx: T) -> _DeliveryStatus:
+    def read_status[T: Transaction](self, tx: T) -> _DeliveryStatus:
         """Read which messages are still pending, and whether waiting could change that."""
         outages = [
             outage

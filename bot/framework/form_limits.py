@@ -1,7 +1,5 @@
 """The limits within which a form fits every platform."""
 
-from __future__ import annotations
-
 MAX_FORM_FIELDS = 5
 """The fields in one form. This is Discord's limit, the lowest of all platforms."""
 MAX_MENU_OPTIONS = 25

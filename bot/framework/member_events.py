@@ -1,7 +1,5 @@
 """Events about people's profiles and their platform roles, which are Discord roles and Slack user groups."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from bot.addresses import AccountRef

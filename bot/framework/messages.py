@@ -1,7 +1,5 @@
 """Rendering of queued messages, for the outbox dispatcher and for replies that quote them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
@@ -11,7 +9,7 @@ from bot.framework import outage_summary
 from bot.framework.context import MessageContext
 from bot.framework.registry import Registry
 from bot.ports.queues import OUTAGE_SUMMARY_KIND, OutboxMessage
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 CARD_EDIT_INTERVAL: Final = timedelta(seconds=1.5)
 """The average time between the edits of a workspace's cards while they keep changing.
@@ -22,7 +20,9 @@ MAX_CARD_EDIT_INTERVAL: Final = timedelta(seconds=15)
 """The longest enforced wait between two edits of a card. It applies while many in the workspace keep changing."""
 
 
-def render_message(tx: T, registry: Registry[T], message: OutboxMessage, now: datetime) -> MessageContent | None:
+def render_message[T: Transaction](
+    tx: T, registry: Registry[T], message: OutboxMessage, now: datetime
+) -> MessageContent | None:
     """Render a queued message from current data, choose its thread, and remove the buttons of closed groups.
 
     Returns:

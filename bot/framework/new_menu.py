@@ -1,7 +1,5 @@
 """The **New** menu in a chat."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 

@@ -1,17 +1,15 @@
 """The outage summary: one message that combines what became due in a channel during an outage."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.blocks import Block, ButtonRow, Divider, Paragraph
 from bot.contracts.interactions import MessageContent
 from bot.framework.context import MessageContext
 from bot.i18n import Text
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 
-def render_outage_summary(context: MessageContext[T]) -> MessageContent | None:
+def render_outage_summary[T: Transaction](context: MessageContext[T]) -> MessageContent | None:
     """Render the messages that a channel missed as one silent message, or return None if none is still needed.
 
     Replies to a card lose their buttons, because the card has them.

@@ -3,8 +3,6 @@
 Only the request is stored, in a draft. The read-only command is executed again for each page.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sized
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The size that an argument may have. The parser, forms, the API's schema and the reference all read it here."""
 
-from __future__ import annotations
-
 from typing import Final, assert_never
 
 from bot.framework.params import (

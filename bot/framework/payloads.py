@@ -4,8 +4,6 @@ A payload is not a secret, and a forged one meets the same permission checks as 
 identifies entities by their unique keys, so an old button never acts on a new entity.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from urllib.parse import quote, unquote

@@ -3,8 +3,6 @@
 Usage is counted from the group's audit log. Coordinators and scheduled jobs are exempt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime
 
@@ -16,7 +14,7 @@ from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import LazyText
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 
 @frozen(kw_only=True)
@@ -40,7 +38,7 @@ class DailyQuota:
         return self.new_member_limit if is_new else self.member_limit
 
 
-def require_remaining_quota(
+def require_remaining_quota[T: Transaction](
     ctx: CommandContext[T], quota: DailyQuota, *buttons: Button, used: int | None = None, exempt_count: int = 0
 ) -> None:
     """Check that the caller has not used up a daily quota.
@@ -73,6 +71,6 @@ def require_remaining_quota(
         raise CommandError(quota.format_limit_reached(count), buttons=buttons)
 
 
-def get_quota_day_start(ctx: CommandContext[T]) -> datetime:
+def get_quota_day_start[T: Transaction](ctx: CommandContext[T]) -> datetime:
     """Return the start of the current day in the group's time zone, from which quotas are counted."""
     return start_of_day(ctx.now, ctx.group.timezone)

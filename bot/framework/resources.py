@@ -1,10 +1,8 @@
 """Resources: what a feature offers to pages and to the API (see docs/development/web-pages.md)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
-from typing import TypeVar, get_type_hints
+from typing import get_type_hints
 
 from bot.blocks import Button, ButtonStyle
 from bot.domain.schemas import Action, RequestBody, Schema
@@ -12,8 +10,6 @@ from bot.errors import CommandError, ErrorCode, FieldError
 from bot.framework.commands import Command
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-
-R = TypeVar("R")
 
 
 class InvalidFiltersError(CommandError):
@@ -83,7 +79,9 @@ class WebhookEventType:
     """The read model of its subject."""
 
 
-def list_after_cursor(rows: Sequence[R], cursor: int | str | None, get_cursor: Callable[[R], int | str]) -> Sequence[R]:
+def list_after_cursor[R](
+    rows: Sequence[R], cursor: int | str | None, get_cursor: Callable[[R], int | str]
+) -> Sequence[R]:
     """Return the rows that follow the one that a cursor names, for a list that is read as a whole.
 
     Raises:

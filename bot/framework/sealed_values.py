@@ -4,8 +4,6 @@ They wait in the draft, encrypted under a key that only the button has. The data
 together therefore cannot reveal them.
 """
 
-from __future__ import annotations
-
 import json
 from base64 import urlsafe_b64encode
 from collections.abc import Mapping

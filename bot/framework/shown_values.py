@@ -4,8 +4,6 @@ A page has no draft, so this travels with the form, as `SHOWN_ARGUMENT`. It hold
 texts out of drafts. Whoever forges one only loses a change of their own.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import UTC

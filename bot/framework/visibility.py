@@ -5,8 +5,6 @@ Outsiders see no individual ballot, and nothing from before the group became pub
 and a reference to another entity is checked with `is_short_id_visible`.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 
@@ -15,10 +13,10 @@ from bot.domain.members import GroupProfile, PersonProfile
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.registry import Registry
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 
-def is_entity_visible(ctx: CommandContext[T], kind: str, entity: object) -> bool:
+def is_entity_visible[T: Transaction](ctx: CommandContext[T], kind: str, entity: object) -> bool:
     """Return whether the caller may see an entity of the given `EntityLookup.kind`.
 
     Only outsiders are restricted. They see what began after the group became public, and the records of their own
@@ -37,7 +35,7 @@ def is_entity_visible(ctx: CommandContext[T], kind: str, entity: object) -> bool
     return started_at >= ctx.visible_since or (not ctx.is_public_visitor and lookup.is_caller_party(ctx, entity))
 
 
-def is_short_id_visible(ctx: CommandContext[T], short_id: str) -> bool:
+def is_short_id_visible[T: Transaction](ctx: CommandContext[T], short_id: str) -> bool:
     """Return whether the caller may see the entity with a short id such as P-1.
 
     For an outsider, this is also False if there is no such entity.
@@ -51,7 +49,9 @@ def is_short_id_visible(ctx: CommandContext[T], short_id: str) -> bool:
         return False
 
 
-def has_public_page(registry: Registry[T], group: GroupProfile, kind: str, entity: object, now: datetime) -> bool:
+def has_public_page[T: Transaction](
+    registry: Registry[T], group: GroupProfile, kind: str, entity: object, now: datetime
+) -> bool:
     """Return whether anyone can open an entity's web page now. This is for messages, which have no caller."""
     started_at = registry.entities[kind].get_start_time(entity)
     public_from = group.public_from
@@ -60,7 +60,7 @@ def has_public_page(registry: Registry[T], group: GroupProfile, kind: str, entit
     )
 
 
-def make_public_context(ctx: CommandContext[T], group: GroupProfile) -> CommandContext[T]:
+def make_public_context[T: Transaction](ctx: CommandContext[T], group: GroupProfile) -> CommandContext[T]:
     """Return a copy of the context with an anonymous visitor as the caller, to render text for the public."""
     request = replace(ctx.request, actor=SystemActor.PUBLIC)
     return replace(

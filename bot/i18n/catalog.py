@@ -5,8 +5,6 @@ needs no compile step. A language is identified by its code, as `list_languages`
 languages fall back to English.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import re

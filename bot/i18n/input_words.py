@@ -5,23 +5,16 @@ and is loaded when someone first types in that language. The input languages for
 user and the group, English, and any that its words reveal: "vendredi" is French in every group.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import cache, lru_cache, wraps
-from typing import Any, Final, ParamSpec, TypeVar
-
-from typing_extensions import override
+from typing import Any, Final, override
 
 from bot.frozen import frozen
 from bot.i18n import catalog
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 VOCABULARY_FILE: Final = "typed.toml"
 _MIN_UNACCENTED_LENGTH: Final = 3
@@ -209,7 +202,7 @@ def _without_english(languages: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(language for language in languages if language != catalog.SOURCE_LANGUAGE)
 
 
-def cache_per_language(max_size: int) -> Callable[[Callable[P, R]], Callable[P, R]]:
+def cache_per_language[**P, R](max_size: int) -> Callable[[Callable[P, R]], Callable[P, R]]:
     """Return an `lru_cache` decorator that also keys on the current input languages."""
 
     def decorator(function: Callable[P, R]) -> Callable[P, R]:

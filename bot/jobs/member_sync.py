@@ -4,15 +4,13 @@ This is needed because platform events can be lost, and Discord sends none in HT
 database, so a restart or a second instance repeats only the syncs that were left unfinished.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
-from typing import Final, Generic, Protocol
+from typing import Final, Protocol
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import Reply, Request, RequestSource, SystemActor
@@ -20,7 +18,7 @@ from bot.contracts.member_sync import MemberSyncRequest
 from bot.contracts.platform_info import PlatformInfo
 from bot.engine.dispatcher import Engine
 from bot.ports.clock import Clock
-from bot.ports.store import MemberSyncOperations, Store, T, UnavailableError
+from bot.ports.store import MemberSyncOperations, Store, Transaction, UnavailableError
 from bot.system import generate_key
 
 log = logging.getLogger(__name__)
@@ -54,7 +52,7 @@ class PlatformMemberDirectory(Protocol):
         """Yield the status of the request's accounts and of its roles' holders, in the channel or the workspace."""
 
 
-class MemberSync(Generic[T]):
+class MemberSync[T: Transaction]:
     """The background task that synchronises memberships with one platform."""
 
     def __init__(self, engine: Engine[T], clock: Clock, source: PlatformMemberDirectory) -> None:

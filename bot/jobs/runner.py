@@ -1,7 +1,5 @@
 """The job runner, which calls the `Job` function of a scheduled job that is due."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 from bot.addresses import ChannelRef
@@ -12,7 +10,7 @@ from bot.framework.context import CommandContext
 from bot.framework.feature import Job
 from bot.parse.values import ArgumentConversionError
 from bot.ports.queues import ScheduledJob
-from bot.ports.store import JOB_LANE, T
+from bot.ports.store import JOB_LANE, Transaction
 
 SCHEDULER_CHANNEL = ChannelRef("clock", "", "@clock")
 """The channel that the requests of jobs come from. No group uses it."""
@@ -28,7 +26,7 @@ class JobOutcome(StrEnum):
     """It was skipped, because its entity no longer exists."""
 
 
-async def run_scheduled_job(engine: Engine[T], scheduled: ScheduledJob) -> JobOutcome:
+async def run_scheduled_job[T: Transaction](engine: Engine[T], scheduled: ScheduledJob) -> JobOutcome:
     """Run a scheduled job, and delete it in the same transaction.
 
     Any exception is passed on to the scheduler, which retries later.
@@ -40,7 +38,7 @@ async def run_scheduled_job(engine: Engine[T], scheduled: ScheduledJob) -> JobOu
     )
 
 
-def _run_once(engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) -> JobOutcome:
+def _run_once[T: Transaction](engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) -> JobOutcome:
     """Run a job unless its entity no longer exists, and delete it in either case."""
     if tx.lock_job(scheduled.id) is None:
         return JobOutcome.CANCELLED
@@ -61,12 +59,12 @@ def _run_once(engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) ->
     return outcome
 
 
-def _find_entity(ctx: CommandContext[T], job: Job[T], subject: str) -> object | None:
+def _find_entity[T: Transaction](ctx: CommandContext[T], job: Job[T], subject: str) -> object | None:
     """Return what the job's function receives, or None if the entity no longer exists."""
     if job.entity_kind is None:
         return subject
     try:
         entity: object = ctx.registry.entities[job.entity_kind].get(ctx, subject, is_key=True)
-    except (CommandError, ArgumentConversionError):
+    except CommandError, ArgumentConversionError:
         return None
     return entity

@@ -1,7 +1,5 @@
 """Supervision of background tasks, which would otherwise end unnoticed at their first exception."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """Numbers that stand for short ids: `poll close 1`, `action done 2, 3`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Final

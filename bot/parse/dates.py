@@ -1,7 +1,5 @@
 """Parsing of one date argument, and the questions that settle an ambiguous one."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import suppress
@@ -27,7 +25,7 @@ from bot.i18n import Code, LazyText, LongDate, ShortDateTime, ShortDay, Text, ve
 from bot.i18n.catalog import format_month_day
 from bot.i18n.input_words import compile_localized_pattern
 from bot.parse.values import ArgumentConversionError
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 MAX_YEARS_AHEAD: Final = 5
 MAX_SCHEDULE_TIME_AHEAD: Final = timedelta(days=366 * MAX_YEARS_AHEAD)
@@ -161,7 +159,9 @@ def parse_past_day(text: str, locale: UserLocale, now: datetime) -> datetime:
     return when
 
 
-def parse_plausible_date(ctx: CommandContext[T], text: str, now: datetime, purpose: DayBoundary) -> datetime:
+def parse_plausible_date[T: Transaction](
+    ctx: CommandContext[T], text: str, now: datetime, purpose: DayBoundary
+) -> datetime:
     """Parse a date as of `now`. A first day that has just passed is not moved to next year.
 
     Raises:

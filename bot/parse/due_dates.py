@@ -1,7 +1,5 @@
 """Due dates, whose day may end in another time zone than that of the person who set them."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.dates.timezones import is_end_of_day, move_local_time, to_local_date
@@ -10,10 +8,12 @@ from bot.framework.context import CommandContext
 from bot.framework.hooks import next_meeting_start_hook
 from bot.i18n import Text
 from bot.parse.matchers import is_next_meeting
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 
-def resolve_due_date(ctx: CommandContext[T], field: str, requested: datetime, timezone: str) -> datetime:
+def resolve_due_date[T: Transaction](
+    ctx: CommandContext[T], field: str, requested: datetime, timezone: str
+) -> datetime:
     """Move an all-day due date from the caller's time zone to `timezone`, unless that puts it in the past.
 
     An exact time is returned unchanged.
@@ -29,13 +29,13 @@ def resolve_due_date(ctx: CommandContext[T], field: str, requested: datetime, ti
     return due if due > ctx.now else requested
 
 
-def find_next_meeting_start(ctx: CommandContext[T], origin: str | None = None) -> datetime | None:
+def find_next_meeting_start[T: Transaction](ctx: CommandContext[T], origin: str | None = None) -> datetime | None:
     """Return the start of the next meeting. See `next_meeting_start_hook` for `origin`."""
     find_start = ctx.registry.find_hook(next_meeting_start_hook)
     return find_start(ctx, origin) if find_start and ctx.membership_or_none else None
 
 
-def replace_next_meeting(
+def replace_next_meeting[T: Transaction](
     ctx: CommandContext[T], text: str, field: str, *, date_only: bool = False, origin: str | None = None
 ) -> str:
     """Replace the phrase "next meeting" by that meeting's start or day. Return any other text unchanged.

@@ -3,8 +3,6 @@
 These are the languages of the user and the group, English, and any that the request's own words indicate.
 """
 
-from __future__ import annotations
-
 from threading import Lock
 from typing import Final
 

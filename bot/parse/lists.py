@@ -1,7 +1,5 @@
 """Lists as people type or paste them: with bullets, numbering, or the punctuation of another script."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Sequence

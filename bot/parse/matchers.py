@@ -3,8 +3,6 @@
 Matching only decides which parameter takes a phrase. `values` converts it afterwards.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """The people whom a typed name means, and the errors for one that matches no member or several."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, Final
 
@@ -9,14 +7,14 @@ from bot.framework.context import CommandContext
 from bot.framework.param_limits import MAX_REFERENCE_LENGTH
 from bot.i18n import Code, LazyText, Text, TextArg
 from bot.parse.matchers import SELF_KEYWORDS
-from bot.ports.store import PersonMatch, T
+from bot.ports.store import PersonMatch, Transaction
 from bot.rendering.phrases import join_commas
 from bot.rendering.truncation import truncate_text
 
 _MAX_CANDIDATES: Final = 5
 
 
-def means_caller(ctx: CommandContext[T], text: str) -> bool:
+def means_caller[T: Transaction](ctx: CommandContext[T], text: str) -> bool:
     """Return whether a name is "me" or `@me`.
 
     Somebody may really be called Me, or Yo. A real mention of them, or their capitalised name, still means them.
@@ -26,7 +24,9 @@ def means_caller(ctx: CommandContext[T], text: str) -> bool:
     return not (text.istitle() and ctx.group_or_none and ctx.tx.list_matching_people(ctx.group.id, text, None))
 
 
-def list_named_people(ctx: CommandContext[T], text: str, *, members_only: bool = True) -> Sequence[PersonMatch]:
+def list_named_people[T: Transaction](
+    ctx: CommandContext[T], text: str, *, members_only: bool = True
+) -> Sequence[PersonMatch]:
     """List the people whom a name, a mention or "me" can mean. `members_only` is as in `list_matching_people`."""
     group_id = ctx.group.id if ctx.group_or_none else None
     mention = ctx.request.platform_info.mentions.accounts.get(text)

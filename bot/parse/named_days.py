@@ -1,7 +1,5 @@
 """Days that are given instead of an id, as in `apologies 9 february`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import suppress

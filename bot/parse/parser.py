@@ -1,11 +1,9 @@
 """Step 1 of the engine: a line, a button click or a form submission becomes a command with its arguments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any, Final, Generic
+from typing import Any, Final
 
 from bot.contracts.form_fields import Suggestion
 from bot.contracts.interactions import Request, RequestSource
@@ -47,7 +45,7 @@ from bot.parse.tokenizer import (
 )
 from bot.parse.usage import make_excess_words_error, make_unbound_tokens_error
 from bot.parse.values import convert_arguments, normalize_line_breaks
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 MAX_BATCH_SIZE: Final = 20
 """The number of entities that one line may change."""
@@ -56,7 +54,7 @@ _INLINE_CODE: Final = re.compile(rf"^(\s*/?(?:{ROOT_COMMAND}\s+)?/?[a-z]*\s*)`([
 
 
 @frozen
-class PreparedCommand(Generic[T]):
+class PreparedCommand[T: Transaction]:
     """A parsed request. Dates, people and entities are not resolved yet, because that needs the database."""
 
     request: Request
@@ -136,7 +134,7 @@ class PreparedCommand(Generic[T]):
         return request.source is RequestSource.CLICK and not self.signature.command.read_only and is_in_channel
 
 
-class CommandParser(Generic[T]):
+class CommandParser[T: Transaction]:
     """The parser for all commands of a registry. It never touches the database."""
 
     def __init__(self, registry: Registry[T]) -> None:
@@ -221,7 +219,7 @@ class CommandParser(Generic[T]):
         return prepare_command(request, self._handlers[request.path], request.arguments)
 
 
-def _choose_day_reading(plain: PreparedCommand[T], dated: PreparedCommand[T]) -> PreparedCommand[T]:
+def _choose_day_reading[T: Transaction](plain: PreparedCommand[T], dated: PreparedCommand[T]) -> PreparedCommand[T]:
     """Decide whether a day names the entity. It does, unless it can be a new time: `meeting edit friday 15:00`."""
     params = plain.signature.params
     names = plain.raw_arguments.keys() - dated.raw_arguments.keys()
@@ -235,7 +233,7 @@ def _choose_day_reading(plain: PreparedCommand[T], dated: PreparedCommand[T]) ->
     return dated if len(dated.raw_arguments) > 1 else replace(plain, title_reading=dated)
 
 
-def _choose_reading(plain: PreparedCommand[T], titled: PreparedCommand[T]) -> PreparedCommand[T]:
+def _choose_reading[T: Transaction](plain: PreparedCommand[T], titled: PreparedCommand[T]) -> PreparedCommand[T]:
     """Decide whether a quoted text is a title. If the command has another use for it, the database decides later."""
     # Drafts store a title, so a text that may be a secret vote is never assumed to be one.
     if plain.unbound_words and not (titled.unbound_words or has_secret_params(plain.signature)):
@@ -250,7 +248,9 @@ def _choose_reading(plain: PreparedCommand[T], titled: PreparedCommand[T]) -> Pr
     return replace(plain, title_reading=titled) if has_other_use else replace(titled, text_reading=plain)
 
 
-def prepare_command(request: Request, handler: Handler[T], raw_arguments: Mapping[str, str]) -> PreparedCommand[T]:
+def prepare_command[T: Transaction](
+    request: Request, handler: Handler[T], raw_arguments: Mapping[str, str]
+) -> PreparedCommand[T]:
     """Convert named arguments, and apply the control values among them."""
     signature = get_signature(handler.command)
     arguments = {name: value for name, value in raw_arguments.items() if name not in CONTROL_ARGUMENT_NAMES}
@@ -289,7 +289,7 @@ def convert_menu_choice_to_click(request: Request) -> Request:
     return replace(request, path=path, arguments=arguments)
 
 
-def expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
+def expand_batch[T: Transaction](prepared: PreparedCommand[T]) -> PreparedCommand[T]:
     """Turn a complete command with several ids into one command for each, in the order of their numbers."""
     param = prepared.signature.entity_param
     if (

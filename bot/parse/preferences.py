@@ -1,7 +1,5 @@
 """The parameters and form fields with which people and groups choose a language and a time zone."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.contracts.form_fields import FieldType, FormField, Suggestion

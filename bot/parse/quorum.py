@@ -3,8 +3,6 @@
 `commands.polls.domain.counting.quorum` converts the rule to a number of voters.
 """
 
-from __future__ import annotations
-
 from datetime import timedelta
 from fractions import Fraction
 from typing import Final

@@ -3,8 +3,6 @@
 Ambiguous input raises an error that offers each interpretation as a button.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -56,7 +54,7 @@ from bot.parse.due_dates import replace_next_meeting
 from bot.parse.matchers import split_time_list
 from bot.parse.series import apply_series_phrase, get_next_occurrence, make_series
 from bot.parse.values import ArgumentConversionError, validate_duration
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 _OF_MONTH: Final = r"\b{of the month}\b"
 
@@ -78,7 +76,9 @@ class ParsedSchedule:
     """None if no duration was given."""
 
 
-def complete_reschedule_phrase(ctx: CommandContext[T], kind: DateTimeParam, text: str, entity: object) -> str:
+def complete_reschedule_phrase[T: Transaction](
+    ctx: CommandContext[T], kind: DateTimeParam, text: str, entity: object
+) -> str:
     """Complete a new time such as "one hour later" from the current time of the entity that is being moved.
 
     Raises:
@@ -109,7 +109,7 @@ def complete_reschedule_phrase(ctx: CommandContext[T], kind: DateTimeParam, text
     raise ArgumentConversionError(Text("Which one do you mean?"), tuple(suggestions))
 
 
-def parse_schedules(
+def parse_schedules[T: Transaction](
     ctx: CommandContext[T], kind: DateTimeParam, text: str, entity: object
 ) -> ParsedSchedule | tuple[ParsedSchedule, ...]:
     """Parse one or several start times, each with an optional duration or recurrence.
@@ -166,7 +166,9 @@ def parse_schedules(
     return tuple(schedules) if kind.multiple else schedules[0]
 
 
-def _find_unchanged_start(ctx: CommandContext[T], text: str, current: datetime | None) -> datetime | None:
+def _find_unchanged_start[T: Transaction](
+    ctx: CommandContext[T], text: str, current: datetime | None
+) -> datetime | None:
     """Return the current start if the text denotes it, to the minute.
 
     It may be in the past, so that the duration of a running meeting can be changed.
@@ -179,7 +181,7 @@ def _find_unchanged_start(ctx: CommandContext[T], text: str, current: datetime |
     return None
 
 
-def parse_schedule(
+def parse_schedule[T: Transaction](
     ctx: CommandContext[T], text: str, timezone: str, current: Series | None = None, *, allow_past: bool = False
 ) -> ParsedSchedule:
     """Parse a future time or a series. A series follows the clock of `timezone`.
@@ -231,7 +233,7 @@ def _ask_once_or_monthly(text: str, timezone: str, now: datetime) -> CommandErro
     """Return the error that asks whether "first monday of the month" repeats, or None for other text."""
     try:
         recurrence = parse_recurrence(text, timezone)
-    except (UnknownRecurrenceError, ParseError):
+    except UnknownRecurrenceError, ParseError:
         return None
     first = (
         find_first_occurrence(recurrence, timezone, now) if recurrence.parsed_rule.freq is Frequency.MONTHLY else None
@@ -268,7 +270,9 @@ def _list_rules_with_day(rule: RRule) -> list[RRule]:
     return [replace(rule, month_days=(1,))] if rule.freq is Frequency.MONTHLY else []
 
 
-def _parse_recurring(ctx: CommandContext[T], text: str, timezone: str, current: Series | None) -> ParsedSchedule:
+def _parse_recurring[T: Transaction](
+    ctx: CommandContext[T], text: str, timezone: str, current: Series | None
+) -> ParsedSchedule:
     try:
         phrase = parse_series_phrase(text, timezone)
     except UnreadEndError as error:

@@ -3,8 +3,6 @@
 A command declares them as `SentenceSyntax` entry points, such as `{who} to {text} by {due}`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final

@@ -1,12 +1,10 @@
 """Creation and editing of a series from the arguments of a command (docs/reference/typing.md)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime, time, timedelta
-from typing import Final, Generic
+from typing import Final
 
 from bot.dates import DayBoundary
 from bot.dates.durations import to_grammar_terms_per_language
@@ -42,7 +40,7 @@ from bot.parse.dates import (
 )
 from bot.parse.lists import parse_list
 from bot.parse.values import ArgumentConversionError
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 MAX_BREAKS: Final = 20
 """The most breaks that a series or a group can have ahead. Their descriptions list them all."""
@@ -51,7 +49,7 @@ NO_DATE_LEFT_TEXT: Final = Text("This change would leave no future date. To end 
 _REMOVAL_KEYWORDS: Final = make_keyword_set("never none off no")
 
 
-def make_series(
+def make_series[T: Transaction](
     ctx: CommandContext[T], phrase: SeriesPhrase, timezone: str, *, field: str, first_day: date | None = None
 ) -> Series:
     """Build a new series. Unless a first day is given, it begins with the rule's next occurrence.
@@ -86,7 +84,7 @@ def make_series(
     return series
 
 
-def edit_series(
+def edit_series[T: Transaction](
     ctx: CommandContext[T], series: Series, edit: SeriesEdit, timezone: str, *, has_whole_days: bool = False
 ) -> Series:
     """Return the series with the given parameters changed, and everything else as it was.
@@ -118,7 +116,7 @@ def edit_series(
     return series
 
 
-def apply_series_phrase(
+def apply_series_phrase[T: Transaction](
     ctx: CommandContext[T], series: Series, phrase: SeriesPhrase, timezone: str, *, field: str
 ) -> Series:
     """Give a series a new rule, and the first and last day if the phrase names them.
@@ -182,7 +180,7 @@ def move_with_later_dates(series: Series, old: datetime, new: datetime, timezone
     return moved
 
 
-def parse_pause(ctx: CommandContext[T], text: str, timezone: str, *, field: str) -> DayRange:
+def parse_pause[T: Transaction](ctx: CommandContext[T], text: str, timezone: str, *, field: str) -> DayRange:
     """Parse the days of a pause: "21 dec to 3 jan", "next week", or only its last day if it begins at once.
 
     Raises:
@@ -208,7 +206,7 @@ def parse_pause(ctx: CommandContext[T], text: str, timezone: str, *, field: str)
     return DayRange(first, last)
 
 
-def parse_breaks(ctx: CommandContext[T], text: str, timezone: str, *, field: str) -> list[DayRange]:
+def parse_breaks[T: Transaction](ctx: CommandContext[T], text: str, timezone: str, *, field: str) -> list[DayRange]:
     """Parse new breaks: "25 dec", "until friday" or "21 dec to 3 jan, 26 march to 5 april".
 
     Raises:
@@ -228,7 +226,7 @@ def add_breaks(series: Series, added: Iterable[DayRange], today: date, *, field:
     return series
 
 
-def remove_breaks(
+def remove_breaks[T: Transaction](
     ctx: CommandContext[T],
     breaks: Breaks,
     text: str,
@@ -311,14 +309,18 @@ def _fill_in_day(recurrence: Recurrence, day: date, timezone: str) -> Recurrence
     return fill_in_recurrence_day(recurrence, timezone, local_to_utc(datetime.combine(day, time()), timezone))
 
 
-def _require_occurrence(argument: _DayArgument[T], series: Series, timezone: str, error_text: Text) -> None:
+def _require_occurrence[T: Transaction](
+    argument: _DayArgument[T], series: Series, timezone: str, error_text: Text
+) -> None:
     if series.last_day is not None:
         argument.require_order(series.first_day, series.last_day)
     if series.find_next(argument.ctx.now - datetime.resolution, timezone, holidays=()) is None:
         raise argument.make_error(error_text)
 
 
-def _edit_breaks(ctx: CommandContext[T], series: Series, edit: SeriesEdit, calendar: _Calendar) -> Series:
+def _edit_breaks[T: Transaction](
+    ctx: CommandContext[T], series: Series, edit: SeriesEdit, calendar: _Calendar
+) -> Series:
     """Remove breaks, and then add others, so that one edit can replace a break."""
     today = series.get_day(ctx.now, calendar.timezone)
     if edit.unskip:
@@ -339,7 +341,7 @@ def _edit_breaks(ctx: CommandContext[T], series: Series, edit: SeriesEdit, calen
     return series
 
 
-def _skip_days(argument: _DayArgument[T], series: Series, calendar: _Calendar) -> Series:
+def _skip_days[T: Transaction](argument: _DayArgument[T], series: Series, calendar: _Calendar) -> Series:
     timezone = calendar.timezone
     today = series.get_day(argument.ctx.now, timezone)
     typed = parse_breaks(argument.ctx, argument.text, calendar.typed_timezone, field=argument.field)
@@ -376,7 +378,7 @@ class _Calendar:
 
 
 @frozen
-class _DayArgument(Generic[T]):
+class _DayArgument[T: Transaction]:
     """An argument that contains calendar days. Its errors keep all of `text`."""
 
     ctx: CommandContext[T]

@@ -1,7 +1,5 @@
 """The records and cells of a table's text: its separator, quoted line breaks, and the order of day and month."""
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Iterator, Sequence

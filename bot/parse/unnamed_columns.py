@@ -1,7 +1,5 @@
 """Rosters without a heading, whose rows do not begin with a whole name. Their columns are asked about."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 

@@ -1,7 +1,5 @@
 """Validation of URLs that users enter."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 from bot.i18n import Code, Text

@@ -1,7 +1,5 @@
 """The everyday verbs that work on every noun: `todo remove` is `action cancel`, and `poll end` is `poll close`."""
 
-from __future__ import annotations
-
 from collections.abc import Container
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The source of the current time."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import Protocol
 

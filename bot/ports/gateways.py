@@ -1,7 +1,5 @@
 """The gateways through which messages reach a platform."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Protocol, runtime_checkable
 

@@ -1,13 +1,11 @@
 """The queues of scheduled jobs and outgoing messages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import KW_ONLY
 from datetime import datetime
 from enum import IntEnum
 from operator import attrgetter
-from typing import Final, Generic, Literal, Protocol, TypeVar
+from typing import Final, Literal, Protocol
 
 from bot.addresses import ChannelRef, MessageRef, format_platform_name
 from bot.contracts.interactions import MessageContent
@@ -25,11 +23,8 @@ class QueuePriority(IntEnum):
     """The notification planner and daily messages."""
 
 
-Entity = TypeVar("Entity")
-
-
 @frozen
-class JobDeclaration(Generic[Entity]):
+class JobDeclaration[Entity]:
     """A kind of job for one type of entity. Storage's `JobType` adds the methods that schedule it."""
 
     kind: str

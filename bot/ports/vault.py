@@ -1,7 +1,5 @@
 """The encrypted store of secrets and email addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, Protocol
 

@@ -1,7 +1,5 @@
 """The services that the web adapter offers to features."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, Protocol

@@ -1,7 +1,5 @@
 """The operator's descriptions of data that does not match its audit log."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.contracts.interactions import UserLocale

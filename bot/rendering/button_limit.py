@@ -1,7 +1,5 @@
 """The limit on the buttons of a message that lists inbox items."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.blocks import Block, Button, ButtonRow

@@ -1,7 +1,5 @@
 """The wording of the delivery log."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

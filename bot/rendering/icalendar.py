@@ -7,8 +7,6 @@ CANCELLED, so that calendars that already have it remove it.
 The library escapes and folds the lines. Its tree of components would take several times as long for a group's history.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import UTC, datetime
 from email.headerregistry import Address

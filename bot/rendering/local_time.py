@@ -1,7 +1,5 @@
 """Instants and time zones as a recipient sees them."""
 
-from __future__ import annotations
-
 import logging
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -45,7 +43,7 @@ def localize_datetime(instant: datetime, locale: UserLocale) -> tuple[datetime, 
         raise ValueError(f"a datetime without a zone: {instant}")
     try:
         local = instant.astimezone(get_timezone(locale.timezone))
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         # Time zones are occasionally renamed or removed. The instant is still correct in UTC.
         log.warning("unknown time zone %r", locale.timezone, extra={"action": "unknown_zone"})
         return instant.astimezone(UTC), "UTC"

@@ -1,7 +1,5 @@
 """Links from messages to web pages."""
 
-from __future__ import annotations
-
 from bot.addresses import GROUP_ID_LINK_PREFIX, ChannelRef, MessageRef
 from bot.i18n import Link, TextArg
 

@@ -4,8 +4,6 @@ Nothing is truncated. Tables and buttons are laid out within `text_width.CONTENT
 or command overflows instead of being broken. Paragraphs are not wrapped here.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, assert_never, cast

@@ -5,15 +5,12 @@ occur in stored replies, so they may be added but must never change their meanin
 not stored.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime, timedelta
 from fractions import Fraction
 from functools import lru_cache
 from operator import attrgetter
-from types import MappingProxyType
 from typing import Any, Final
 
 from bot import blocks, i18n
@@ -166,7 +163,7 @@ def _pack_value(value: Any) -> Any:
         tag, get_fields = _ENCODERS_BY_TYPE[cls]
         # Most fields are strings. This runs for every vote, so they skip the recursive call.
         return [tag, *[item if type(item) is str else _pack_value(item) for item in get_fields(value)]]
-    if cls is MappingProxyType:
+    if cls is frozendict:
         return {name: _pack_value(item) for name, item in value.items()}
     return value  # Strings, numbers, None, booleans, and enums based on them.
 

@@ -1,7 +1,5 @@
 """Measuring, wrapping and aligning text in terminal columns."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 PAGE_WIDTH = 78

@@ -1,7 +1,5 @@
 """Translated templates, whose placeholders are checked, and translated names of stakeholder groups and parameters."""
 
-from __future__ import annotations
-
 import logging
 import re
 from functools import cache, lru_cache

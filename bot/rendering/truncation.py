@@ -1,7 +1,5 @@
 """Truncation of messages to a single line of limited length, as buttons, select menus and suggestions require."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

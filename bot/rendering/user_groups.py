@@ -1,7 +1,5 @@
 """Explanations of why a platform did not list the holders of a role or user group."""
 
-from __future__ import annotations
-
 from bot.contracts.platform_info import MAX_USER_GROUP_SIZE, PlatformUserGroup, UserGroupLookupFailure
 from bot.i18n import Code, LazyText, Text
 

@@ -1,7 +1,5 @@
 """Making user input safe to show: control characters, badge brackets, writing direction and URLs."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The kinds of audit entry that action items write, with their labels and who can read them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The queries that serve action items to pages and to the API."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial

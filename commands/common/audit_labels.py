@@ -4,8 +4,6 @@ Several things share a kind of entry: a record is logged as a poll, and a guest'
 Kinds are part of the hash chain, so the difference is made when an entry is read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

@@ -1,18 +1,17 @@
 """What the form customisers of several features share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.contracts.interactions import Form
 from commands.common.context import Context
 
-EntityT = TypeVar("EntityT")
 FormCustomizer = Callable[[Context, Mapping[str, Any], Form], Form]
 
 
-def pass_entity(name: str) -> Callable[[Callable[[Context, EntityT, Mapping[str, Any], Form], Form]], FormCustomizer]:
+def pass_entity[EntityT](
+    name: str,
+) -> Callable[[Callable[[Context, EntityT, Mapping[str, Any], Form], Form]], FormCustomizer]:
     """Make a decorator that passes the entity of the parameter `name` to a form customiser, after the context.
 
     Until the entity has been chosen, the customiser is not called and the form stays as it was generated.

@@ -1,7 +1,5 @@
 """The notice that tells a member of a coordinator's decision on their role or stakeholder group."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.frozen import frozen

@@ -4,8 +4,6 @@ Authors edit and delete. Facilitators hide, on the record: their name and reason
 notified. The words themselves are never in the body of an audit entry, so no published entry has to change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from bot.domain.audit_chain import AuditKind, AuditValue

@@ -1,7 +1,5 @@
 """Undoing a command by restoring the rows that it changed. `bot.framework.undo` says which commands do."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, suppress
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The handlers of the digest commands."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.blocks import ButtonRow

@@ -3,8 +3,6 @@
 The job makes an issue. Channels and mailing lists get it at once, and people through their notification planners.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.addresses import ChannelRef

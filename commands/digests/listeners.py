@@ -1,7 +1,5 @@
 """What happens to digests when a group is created, or a time zone or holiday changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from bot.dates.recurrence import find_first_occurrence

@@ -1,7 +1,5 @@
 """The queries that serve digests, their schedules and their archive to pages and to the API."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

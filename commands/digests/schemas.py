@@ -1,7 +1,5 @@
 """The read models of digests."""
 
-from __future__ import annotations
-
 from pydantic import AwareDatetime
 
 from bot.blocks import Tone

@@ -1,7 +1,5 @@
 """Scheduling digests and making their issues."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Whom a reminder is for, when it is due, and how snoozing, completing and cancelling change that."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.contracts.interactions import ChannelAlert

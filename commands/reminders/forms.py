@@ -1,7 +1,5 @@
 """Adjustments to the generated forms that add and edit a reminder."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

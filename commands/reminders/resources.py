@@ -1,7 +1,5 @@
 """The queries that serve reminders to pages and to the API."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 from functools import partial

@@ -1,7 +1,5 @@
 """The read models of reminders."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from itertools import groupby
 from typing import Literal

@@ -1,7 +1,5 @@
 """Adding and changing reminders. Each change checks its quota, reschedules the job, and is logged if it is public."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final

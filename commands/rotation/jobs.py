@@ -3,8 +3,6 @@
 Jobs run late after downtime. Members are not notified of what has already passed by then.
 """
 
-from __future__ import annotations
-
 from commands.common.context import Context
 from commands.rotation.domain.roster import make_roster
 from commands.rotation.services import planning

@@ -1,7 +1,5 @@
 """The queries that serve rotations to pages and to the API."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

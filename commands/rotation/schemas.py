@@ -1,12 +1,10 @@
 """The read models of rotations."""
 
-from __future__ import annotations
-
 from collections import Counter
 from enum import StrEnum
+from typing import override
 
 from pydantic import AwareDatetime
-from typing_extensions import override
 
 from bot.domain.schemas import (
     Action,

@@ -1,7 +1,5 @@
 """Generate the OpenAPI description. Run it with `make docs`."""
 
-from __future__ import annotations
-
 import json
 
 from adapters.web.api.application import describe_api

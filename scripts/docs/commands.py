@@ -3,8 +3,6 @@
 Run it with `.venv/bin/python -m scripts.docs.commands`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from bot.app.bootstrap import render_platform_manifest

@@ -1,7 +1,5 @@
 """Draw the core tables and their foreign keys from the models. This needs Graphviz."""
 
-from __future__ import annotations
-
 import subprocess
 from hashlib import sha256
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Generate the reference of limits from the constants that enforce them. Run it with `make docs`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import timedelta
 

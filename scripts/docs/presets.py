@@ -1,7 +1,5 @@
 """Generate the reference of the presets, worded as in the chat. Run it with `make docs`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from bot.blocks import Block, FieldList, Paragraph

@@ -1,7 +1,5 @@
 """Generate the tables of settings from `.env.example` and their defaults. Run it with `make docs`."""
 
-from __future__ import annotations
-
 import re
 
 from pydantic import SecretStr

@@ -3,8 +3,6 @@
 `make check` runs it. It never fails, because the author of a message need not know six languages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from adapters.discord.manifest import CommandManifest, map_locales_to_languages

@@ -9,8 +9,6 @@ The messages are found by running scenarios in a pseudo-locale that translates e
 so there is no list to maintain.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 import sys
@@ -19,9 +17,9 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import override
 
 from babel.messages.catalog import Message
-from typing_extensions import override
 
 from adapters.console.gateway import RecordedMessage as ChannelPost
 from adapters.console.play import run_script_line

@@ -10,8 +10,6 @@ The bot does not need this module at run time. Messages are extracted from the s
 Python extractor misses those that are nested in the arguments of others.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import shutil

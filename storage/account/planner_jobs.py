@@ -13,11 +13,10 @@ import json
 from collections.abc import Iterable, Sequence
 from dataclasses import asdict
 from datetime import datetime
-from typing import Final, Self
+from typing import Final, Self, override
 
 import sqlalchemy as sa
 from sqlmodel import col, select
-from typing_extensions import override
 
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber, PersonId

@@ -1,7 +1,5 @@
 """Symmetric encryption of stored values."""
 
-from __future__ import annotations
-
 import base64
 from functools import lru_cache
 from typing import TYPE_CHECKING, Final

@@ -1,7 +1,5 @@
 """Database errors, with messages that tell the operator what to do."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 from sqlalchemy.engine import ExceptionContext

@@ -5,8 +5,6 @@ and an HMAC of the database's SHA-256. The fingerprint tells a wrong key from a 
 with SQL may overwrite the trailer, so the application id in SQLite's header also marks it as an export.
 """
 
-from __future__ import annotations
-
 import hmac
 import os
 import shutil

@@ -3,8 +3,6 @@
 They have no payload, and only save time: the scheduler's next periodic sweep would find the same changes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import select

@@ -1,14 +1,10 @@
 """Normalization of names for comparison, ignoring case, accents, extra spaces and invisible characters."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Iterable
 from functools import lru_cache
-from typing import Final, TypeVar
-
-V = TypeVar("V")
+from typing import Final
 
 _ASCII_FALLBACKS: Final = str.maketrans(
     {
@@ -125,7 +121,7 @@ def _replace_confusable(character: str) -> str:
     return normalize_confusables(plain.lower(), digit_policy="tr39")
 
 
-def filter_matches(
+def filter_matches[V](
     items: Iterable[V], query: str, predicate: Callable[[V], bool], get_text: Callable[[V], str]
 ) -> list[V]:
     """List the items that satisfy `predicate` and whose text contains `query`, ignoring case and accents."""

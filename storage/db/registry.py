@@ -1,7 +1,5 @@
 """The metadata of all tables. Import it before creating or changing the schema."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from pkgutil import walk_packages
 

@@ -4,8 +4,6 @@
 `storage.engine.saved_changes` keeps the result for **Undo**. Tables are restored unless they are listed here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import cache

@@ -4,8 +4,6 @@ They are set for each transaction. A setting of the session would reach the othe
 copies and migrations, which may take any time.
 """
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import sqlalchemy as sa

@@ -1,7 +1,5 @@
 """Queries for the people who keep their standing in a procedure after others have removed or demoted them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import sqlalchemy as sa

@@ -1,7 +1,5 @@
 """The pinned card, which shows the current state of a group in each of its channels."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime
 from typing import Final

@@ -2,15 +2,12 @@
 
 from collections.abc import Callable, Mapping
 from datetime import datetime, timedelta
-from typing import Any, TypeVar
+from typing import Any, override
 
 import sqlalchemy as sa
 from sqlmodel import func, select
-from typing_extensions import override
 
 from bot.ports.queues import QueuePriority
-
-Claimed = TypeVar("Claimed")
 
 
 class StoredPriority(sa.TypeDecorator[QueuePriority]):
@@ -49,7 +46,7 @@ def index_by_priority(*times: datetime | None) -> dict[QueuePriority, datetime]:
     return {priority: time for priority, time in zip(QueuePriority, times, strict=True) if time is not None}
 
 
-def claim_most_urgent(
+def claim_most_urgent[Claimed](
     due_times: Mapping[QueuePriority, datetime],
     now: datetime,
     limits: Mapping[QueuePriority, int],

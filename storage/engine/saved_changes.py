@@ -8,7 +8,7 @@ import logging
 from collections.abc import Callable, Collection, Iterable, Sequence
 from datetime import datetime
 from functools import cache
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 import sqlalchemy as sa
 from pydantic import TypeAdapter
@@ -24,7 +24,6 @@ from storage.db.saved_rows import SavedRow
 from storage.db.session import Session
 from storage.engine import outbox
 
-R = TypeVar("R")
 log = logging.getLogger(__name__)
 
 _ENTITY_KIND_BY_TABLE: Final = {
@@ -97,7 +96,7 @@ _ADAPTER: Final = TypeAdapter(SavedChange)
 _get_schema_version: Final = cache(get_latest_schema_version)
 
 
-def save_changes(
+def save_changes[R](
     session: Session,
     key: str,
     group_id: int | None,

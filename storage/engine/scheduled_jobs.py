@@ -6,7 +6,7 @@ The scheduler changes these rows without the group's lock, so they are written w
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 import sqlalchemy as sa
 from sqlmodel import Field, col, select, update
@@ -27,8 +27,6 @@ from storage.engine.claiming import (
     index_by_priority,
     select_per_priority,
 )
-
-Entity = TypeVar("Entity")
 
 
 class JobEntry(Model, table=True):
@@ -87,7 +85,7 @@ def format_id_subject(entity: Any) -> str:
     return str(entity.id)
 
 
-class JobType(JobDeclaration[Entity]):
+class JobType[Entity](JobDeclaration[Entity]):
     """A kind of job for one type of entity. A feature gives it a function with `handle_job`.
 
     For example: `FIRE_REMINDER_JOB = JobType[Reminder]("reminder due", "reminder")`.
@@ -109,7 +107,9 @@ class JobType(JobDeclaration[Entity]):
         return session.exec(query.where(JobEntry.due_at > instant)).first() is not None
 
 
-def schedule_together(session: Session, entity: Entity, jobs: Iterable[tuple[JobType[Entity], datetime]]) -> None:
+def schedule_together[Entity](
+    session: Session, entity: Entity, jobs: Iterable[tuple[JobType[Entity], datetime]]
+) -> None:
     """Schedule several jobs for an entity in one statement, given the type and the time of each."""
     schedule_jobs(session, [(job.kind, job.format_subject(entity), due_at) for job, due_at in jobs])
 

@@ -4,8 +4,6 @@ Values are encrypted (Fernet) with a key derived from CONVENOR_SECRET_KEY. Each 
 and key, so that swapped rows are detected.
 """
 
-from __future__ import annotations
-
 import hmac
 import json
 from datetime import datetime

@@ -5,8 +5,6 @@
 Review the new migration, because a renamed column looks like one that was dropped and one that was added.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile

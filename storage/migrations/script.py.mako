@@ -1,8 +1,6 @@
 <%! from storage.polls.secret_ballots import UNLOG_SECRETS_SQL %>\
 """${message}."""
 
-from __future__ import annotations
-
 import sqlalchemy as sa
 from alembic import op
 

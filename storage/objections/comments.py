@@ -1,7 +1,5 @@
 """Counts, lists and bulk changes of comments. A poll may have thousands."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from datetime import datetime
 from typing import NamedTuple

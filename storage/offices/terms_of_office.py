@@ -1,7 +1,5 @@
 """Queries for terms of office. A term is one date on a membership."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import aliased
 from sqlmodel import col
 

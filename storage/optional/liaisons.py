@@ -7,7 +7,7 @@ number. Who acted for a group is stored only in that group's audit log.
 from datetime import datetime
 from enum import StrEnum
 from functools import cache
-from typing import Any, TypeVar
+from typing import Any
 
 import sqlalchemy as sa
 from sqlalchemy.orm import aliased, contains_eager, joinedload
@@ -206,10 +206,9 @@ class LiaisonRecipient:
 
 _SENDER = aliased(Group, name="sender")
 _IS_PUBLIC = col(_SENDER.public_from).is_not(None) & (col(_SENDER.public_from) <= LiaisonRequest.sent_at)
-SelectT = TypeVar("SelectT", bound=sa.Select[*tuple[Any, ...]])
 
 
-def _join_requests(sides: SelectT) -> SelectT:
+def _join_requests[SelectT: sa.Select[*tuple[Any, ...],]](sides: SelectT) -> SelectT:
     """Load each side's request and its sender."""
     return (
         sides.join_from(LiaisonSide, LiaisonRequest)

@@ -1,7 +1,5 @@
 """Who is involved in a poll, and therefore not neutral."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from enum import IntEnum
 from typing import Any

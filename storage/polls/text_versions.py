@@ -1,7 +1,5 @@
 """Text versions. A ballot or a button has a digest of the texts shown, and is valid while its poll lists it."""
 
-from __future__ import annotations
-
 import json
 from base64 import urlsafe_b64encode
 from hashlib import sha256

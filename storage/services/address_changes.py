@@ -5,8 +5,6 @@ organisation's id. A channel that is shared with partners can also get a new id.
 that are already loaded keep their old address.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, Final
 
 import sqlalchemy as sa

@@ -1,7 +1,5 @@
 """Online backups of an SQLite database. Each is checked, and marked for `storage.services.restore_check`."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 from datetime import datetime

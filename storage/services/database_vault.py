@@ -1,7 +1,5 @@
 """The adapters' access to the vault, which encrypts and decrypts its values."""
 
-from __future__ import annotations
-
 import json
 import logging
 from collections.abc import Mapping, Sequence

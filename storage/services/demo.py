@@ -1,7 +1,5 @@
 """The mark of the demo's database, the invitees as whom its visitor can act, and what the visitor has done."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from datetime import datetime
 from typing import Final

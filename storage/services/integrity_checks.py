@@ -5,8 +5,6 @@ result is reused. Results stay in memory: a stored one could be forged by whoeve
 instance therefore checks for itself, and again after a restart.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable

@@ -4,8 +4,6 @@ Only this module loads Alembic. There are no downgrades: restore the backup inst
 A migration never writes to the audit log, which would then vouch for rows that had been tampered with.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from datetime import datetime

@@ -4,8 +4,6 @@ Each backup that Convenor makes is marked, and so is any database while it is be
 A dump or a snapshot has no mark, so the guides tell operators always to run `convenor restore`.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 from datetime import UTC, datetime, timedelta

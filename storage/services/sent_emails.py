@@ -2,7 +2,7 @@
 
 from datetime import UTC, date, datetime, timedelta
 from hashlib import sha256
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select
@@ -89,9 +89,6 @@ class InvitationQuota(Model, table=True):
     )
     day: date
     sent_count: int
-
-
-QuotaT = TypeVar("QuotaT", ServerEmailQuota, InvitationQuota)
 
 
 def _hash_message_id(message_id: str) -> str:
@@ -218,7 +215,9 @@ def _spend_server_quota(session: Session, server_quota: EmailQuota, today: date,
     return granted
 
 
-def _lock_todays_quota(session: Session, model: type[QuotaT], key: dict[str, Any], today: date) -> QuotaT:
+def _lock_todays_quota[QuotaT: (ServerEmailQuota, InvitationQuota)](
+    session: Session, model: type[QuotaT], key: dict[str, Any], today: date
+) -> QuotaT:
     """Lock the quota that has this primary key, and reset it if it was last used before today."""
     # The row must exist before it can be locked, and another instance may be inserting it too.
     session.exec(insert_or_ignore(session, model, on=tuple(key)), params={**key, "day": today, "sent_count": 0})

@@ -4,8 +4,6 @@
 and needs a connection that sees one snapshot. Every stored value is treated as hostile.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
@@ -142,7 +140,7 @@ def _select_raw(columns: Iterable[sa.Column[Any]], *conditions: sa.ColumnElement
     return sa.select(*raw).where(*conditions)
 
 
-def _read_rows(connection: sa.Connection, query: _Query, **params: int) -> Generator[dict[str, Any], None, None]:
+def _read_rows(connection: sa.Connection, query: _Query, **params: int) -> Generator[dict[str, Any]]:
     with connection.execute(query, params) as rows:
         names = list(rows.keys())
         for batch in rows.partitions(audit.READ_BATCH_SIZE):
@@ -216,7 +214,7 @@ def _replay_entry(entry: Mapping[str, Any], logged: _LoggedRows) -> bool:
         if {name: body.get(name, "") for name in columns} != columns:
             return False
         changes = row_changes.parse_changes(entry["changes"]) if entry["changes"] else []
-    except (ValueError, TypeError, AttributeError, RecursionError):
+    except ValueError, TypeError, AttributeError, RecursionError:
         return False
     logged.apply_entry(entry["seq"], body, changes)
     return isinstance(entry["body"], str)
@@ -358,7 +356,7 @@ def _has_counted_stored_votes(connection: sa.Connection, poll_id: int, result: s
     """Return whether a result was counted from a poll's ballots. It is true without named votes."""
     try:
         digest = json.loads(result or "{}").get("ballot_digest")
-    except (ValueError, TypeError, AttributeError, RecursionError):
+    except ValueError, TypeError, AttributeError, RecursionError:
         return False
     if not digest:
         return True

@@ -1,7 +1,5 @@
 """Fixtures that the tests of several adapters use."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 
 import pytest

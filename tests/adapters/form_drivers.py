@@ -3,8 +3,6 @@
 Each submits every control with the value that it shows, as the real client does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any

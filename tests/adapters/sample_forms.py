@@ -1,7 +1,5 @@
 """Two prefilled sample forms that together contain every field type, for each platform's tests."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from bot.addresses import AccountRef

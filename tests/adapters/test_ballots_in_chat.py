@@ -1,7 +1,5 @@
 """Ballots keep what their voter meant, through Slack's Bolt and through discord.py."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """A decision with two objections, two determinations and an appeal reads from its start in each chat."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Tests of where each platform puts a card's **Details** button."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -3,8 +3,6 @@
 In 2027, North America changes its clocks on 14 March and Europe on 28 March. Bogota and Tokyo never do.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import AsyncIterator, Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """One proposal goes from a draft, through an objection and an amendment, to a decision in each chat."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from adapters.console.simulation import advance_clock

@@ -1,7 +1,5 @@
 """Form fields left empty on Slack and Discord are not passed to the command."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Mapping
 from dataclasses import dataclass, replace

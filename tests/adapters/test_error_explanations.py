@@ -1,7 +1,5 @@
 """Tests that a platform's explanation of an error is kept, and users' text is not."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Delegates are sent away during a vote, and organisations elect a chair, in Slack, Discord and a real browser."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

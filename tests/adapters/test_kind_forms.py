@@ -3,8 +3,6 @@
 A program chooses one through the API.
 """
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from contextlib import closing

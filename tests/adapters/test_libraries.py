@@ -1,7 +1,5 @@
 """The adapters use only the documented API of discord.py and the Slack libraries, except in one module."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re

@@ -1,7 +1,5 @@
 """Every parameter takes what the reference says, its form agrees, and a form at its limits fits in a request."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

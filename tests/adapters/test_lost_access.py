@@ -1,7 +1,5 @@
 """Whoever is shut out of a private group stays out, however they lost access and wherever they ask."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A chair and two vice-chairs are elected in Slack, in Discord and in the browser."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.adapters.discord.simulation import Simulation

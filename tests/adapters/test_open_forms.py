@@ -3,8 +3,6 @@
 Ana opens it, the item is changed, and she submits every control.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Mapping
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Tests that every outgoing connection honours HTTPS_PROXY."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import AsyncIterator

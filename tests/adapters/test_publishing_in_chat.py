@@ -1,7 +1,5 @@
 """Publishing shows what it carries over, through Slack's Bolt and through discord.py."""
 
-from __future__ import annotations
-
 import pytest
 
 from adapters.common.links.signing import LinkSigner

@@ -1,7 +1,5 @@
 """Delegates share their organisation's ballot in Slack and Discord, in the browser, by email and through the API."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.adapters.discord.simulation import Simulation

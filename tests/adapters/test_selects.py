@@ -1,7 +1,5 @@
 """Select menus, and their fallbacks: numbered options in text, or a button that opens a form."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests of the benchmark that times every operation."""
 
-from __future__ import annotations
-
 import re
 import sqlite3
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Fixtures for tests of the engine and its background jobs."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 
 import pytest

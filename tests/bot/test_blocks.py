@@ -1,7 +1,5 @@
 """Building messages from names and optional parts."""
 
-from __future__ import annotations
-
 from bot.blocks import Button, ButtonRow, FieldList, Heading, Paragraph, Quote, StatusLine, Table
 from bot.contracts.interactions import Reply
 from bot.i18n import Bold, Text, verbatim_text

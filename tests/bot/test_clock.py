@@ -1,7 +1,5 @@
 """The system clock is trusted only while it agrees with the monotonic clock."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from tests.support.processes.fake_system_time import NOON, FakeSystemTime

@@ -1,7 +1,5 @@
 """Random keys."""
 
-from __future__ import annotations
-
 from bot.system import generate_key
 
 

@@ -1,7 +1,5 @@
 """Loading and validating the settings."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

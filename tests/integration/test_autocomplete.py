@@ -1,7 +1,5 @@
 """Autocomplete suggests only the entities that the user can apply the command to now."""
 
-from __future__ import annotations
-
 from bot.contracts.form_fields import FieldType
 from bot.framework.params import EntityParam
 from bot.framework.signature import get_signature

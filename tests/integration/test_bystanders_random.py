@@ -4,8 +4,6 @@ One random history is played twice. The second time, people who never join also 
 action items and reminders. More of them arrive on the first day than the daily limit on joining would admit.
 """
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 from random import Random  # noqa: TID251 - with a seed

@@ -1,7 +1,5 @@
 """Commands that end, move or replace something name it, give the reason, notify those affected, and can be undone."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.domain.notifications import DEFAULT_NOTIFICATION_HOUR

@@ -8,8 +8,6 @@ A case is a script for `convenor play`. `# start:` sets the clock, and these com
 Each post is prefixed with its channel, as in `dm:ben: Reminder…`. Case is ignored, and a dot matches a line break.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Former members receive no further notifications."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, create_group
 

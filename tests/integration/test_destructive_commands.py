@@ -1,7 +1,5 @@
 """Destructive commands run immediately only if their arguments are unambiguous, and they can be undone."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

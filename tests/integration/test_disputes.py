@@ -3,8 +3,6 @@
 Ana coordinates and has determined the outcome. Ben and Cleo are facilitators, and Dan objected.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import Actor, World

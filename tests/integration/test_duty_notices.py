@@ -1,7 +1,5 @@
 """Whoever gains or loses a duty or a right hears of it once."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 

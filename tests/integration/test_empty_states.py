@@ -1,7 +1,5 @@
 """A command that has nothing to act on says what is missing, and offers to create it."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

@@ -1,7 +1,5 @@
 """Input as users naturally type it, including unquoted values and invisible characters."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

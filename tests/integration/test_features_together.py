@@ -1,7 +1,5 @@
 """A body of organisations removes delegates, elects its officers, and votes during a holiday, all at once."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """A French-speaking group sees no English word during its whole life."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """What a member writes can be taken back: authors delete, facilitators hide on the record, and the log verifies."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 
 import pytest

@@ -1,7 +1,5 @@
 """Modules: a new group is small, and switching a module off stops only new work."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Wherever people are named, "me" and `@me` mean whoever types."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -4,8 +4,6 @@ The kinds come from the tables, and the commands from the registry, so a new one
 Every series is weekly, and "this one" is on Friday 4 December 2026.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Menus, lists and reports read what they show, and not all that a group has ever stored."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

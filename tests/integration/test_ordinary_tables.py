@@ -1,7 +1,5 @@
 """Rosters and task lists as people save them: one separator, whole records, and rows that are no entries."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.domain.members import Role

@@ -1,11 +1,9 @@
 """During a platform outage, replies report the delay, and afterwards every message is delivered exactly once."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
+from typing import override
 
 import pytest
-from typing_extensions import override
 
 from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef

@@ -1,7 +1,5 @@
 """Lists and texts as people paste them: layout is not content, and lines are kept."""
 
-from __future__ import annotations
-
 import json
 from itertools import permutations
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Quotas prevent flooding. Each error states the limit and what to do next."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from typing import Any
 

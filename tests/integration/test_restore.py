@@ -1,7 +1,5 @@
 """Restoring a backup keeps its named votes, announces what was lost, and asks voters to check."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

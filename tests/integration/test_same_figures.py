@@ -1,7 +1,5 @@
 """A figure or a deadline is the same in chat, on the web, in the API and in exports."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 from random import Random  # noqa: TID251 - seeded

@@ -3,8 +3,6 @@
 The clock starts on Tuesday 1 December 2026, at 09:00 UTC.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from datetime import date, datetime, time, timedelta
 from random import Random  # noqa: TID251 - a seed reproduces a history

@@ -3,8 +3,6 @@
 The clock starts on Tuesday 1 December 2026, at 09:00 UTC.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from zoneinfo import ZoneInfo
 

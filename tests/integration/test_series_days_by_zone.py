@@ -1,7 +1,5 @@
 """A typed day means the date that the member sees. The clock starts on Tuesday 1 December 2026, at 09:00 UTC."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.integration.test_series import each_kind, read_next_time, start_series

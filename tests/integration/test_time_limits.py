@@ -1,7 +1,5 @@
 """Each time limit takes effect at its exact instant, even if the scheduler has not run yet."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

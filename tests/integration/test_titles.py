@@ -1,7 +1,5 @@
 """Titles in place of short ids, in lines that have another reading or no noun."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import World

@@ -1,7 +1,5 @@
 """Users can type commands in their own language, even in an English-speaking group."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import World

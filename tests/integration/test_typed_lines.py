@@ -1,7 +1,5 @@
 """Each word of a typed command is bound to the right parameter or confirmed, and is never silently misplaced."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Statements that must be unambiguous, and the same on every surface."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Undo reverts the user's last command, unless others have built on it. In that case it offers an alternative."""
 
-from __future__ import annotations
-
 import pytest
 
 from adapters.console.simulation import MAIN_CHANNEL

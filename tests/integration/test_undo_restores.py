@@ -1,7 +1,5 @@
 """After **Undo**, members see what they saw before the act, or it is refused with the reason."""
 
-from __future__ import annotations
-
 import ast
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Every edit of an action item, reminder, rotation or digest can be undone, and optional values can be cleared."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import Actor, World

@@ -1,7 +1,5 @@
 """A public page that asks for the caller's account refuses a visitor, instead of failing."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -3,8 +3,6 @@
 The work is counted in the steps of SQLite's virtual machine, which do not depend on the computer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import timedelta
 

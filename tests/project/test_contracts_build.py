@@ -1,7 +1,5 @@
 """`make contracts` builds a complete folder from pinned sources, or says in one sentence why it cannot."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

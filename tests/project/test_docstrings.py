@@ -3,8 +3,6 @@
 Ruff's DOC501 cannot check this, because it takes a factory such as `not_found_error` for the error's class.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """One failure stays one failure, and is always reported."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from contextlib import closing

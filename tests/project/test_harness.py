@@ -1,7 +1,5 @@
 """The test clients fail loudly, so that no test passes after a set-up that was refused."""
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 

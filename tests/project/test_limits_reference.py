@@ -1,7 +1,5 @@
 """The reference of limits is up to date, and has every limit that a refusal names."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

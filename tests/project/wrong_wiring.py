@@ -3,8 +3,6 @@
 `test_wrong_wiring.py` fails with an unused `type: ignore` as soon as one of them is accepted.
 """
 
-from __future__ import annotations
-
 from bot.addresses import ChannelRef
 from bot.domain.polls.methods import VotingMethod
 from bot.framework.events import GroupTimezoneChanged, MemberLeft

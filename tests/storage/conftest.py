@@ -1,7 +1,5 @@
 """Fixtures that provide stores without an engine, and a filled database."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from datetime import datetime

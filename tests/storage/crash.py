@@ -7,8 +7,6 @@ this process, so they have nothing to import, and they work as fast as they can.
 reached the platform (nonce and text).
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

@@ -1,7 +1,5 @@
 """Short-lived processes for crash tests. They are forked because a new interpreter starts too slowly."""
 
-from __future__ import annotations
-
 import asyncio
 import multiprocessing
 from collections.abc import Callable, Coroutine

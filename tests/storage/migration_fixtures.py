@@ -1,7 +1,5 @@
 """Databases with rows in every table, the saved data of releases, and trial migrations."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from datetime import datetime, timedelta

@@ -8,8 +8,6 @@ The files go to `tests/data/VERSION/harbour`, where test_saved_group.py finds th
 - `read.json.xz` has what the API answered Ben, the public audit log, and Kaja's emails.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import lzma

@@ -1,7 +1,5 @@
 """A proxy for a PostgreSQL server that can drop the connection during a commit."""
 
-from __future__ import annotations
-
 import re
 import socket
 import threading

@@ -1,7 +1,5 @@
 """The audit log stays one unbroken chain under concurrency, and tampering is detected."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator, Callable, Mapping

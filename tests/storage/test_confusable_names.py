@@ -1,7 +1,5 @@
 """Names that a reader could confuse get the same key, and other names do not."""
 
-from __future__ import annotations
-
 import pytest
 
 from storage.db.normalize import make_confusable_skeleton

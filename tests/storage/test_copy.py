@@ -1,7 +1,5 @@
 """Copying a database, in both directions between SQLite and PostgreSQL."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from pathlib import Path
 from typing import Any

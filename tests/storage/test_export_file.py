@@ -1,7 +1,5 @@
 """An import accepts only an unchanged export, and otherwise says why and changes nothing."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import sqlite3

@@ -1,7 +1,5 @@
 """The cost of everyday commands does not depend on the number or the age of groups."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

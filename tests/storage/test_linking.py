@@ -1,7 +1,5 @@
 """Merging two people covers every table that refers to a person."""
 
-from __future__ import annotations
-
 from storage.db.base import get_table
 from storage.db.registry import metadata
 from storage.groups.tables import Account, Membership

@@ -1,7 +1,5 @@
 """Rows that a session has loaded stay correct when people are erased or merged, or a whole group is updated."""
 
-from __future__ import annotations
-
 import sqlalchemy as sa
 from sqlmodel import col
 

@@ -1,7 +1,5 @@
 """The PostgreSQL connection is lost during a commit: the reply is truthful, and nothing runs twice."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from tempfile import TemporaryDirectory

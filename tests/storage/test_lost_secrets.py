@@ -1,7 +1,5 @@
 """Recovery of open polls' secrets, whose unlogged PostgreSQL table is emptied by a crash or a failover."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from contextlib import ExitStack, closing

@@ -1,7 +1,5 @@
 """A kill during the real migrations leaves the old database as it was, and the next attempt succeeds."""
 
-from __future__ import annotations
-
 import signal
 import sqlite3
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """A nomination that awaits its answer at the upgrade moves from its candidate's row into a table of its own."""
 
-from __future__ import annotations
-
 import pytest
 import sqlalchemy as sa
 

@@ -1,7 +1,5 @@
 """Polls are changed in place, and what is remembered about them never outlives a change."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.ids import PersonId

@@ -50,8 +50,6 @@ afterwards, and M-9 is in progress. `sent.json` has the minutes as members and t
 booked M-7, which has moved since. M-8 was scheduled by hand at a time of the open P-3. P-4 closes after its best time.
 """
 
-from __future__ import annotations
-
 import json
 import lzma
 from collections.abc import AsyncIterator

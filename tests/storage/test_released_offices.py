@@ -5,8 +5,6 @@ chair), Cy and Dan (the editor) have an organisation each. The time poll P-1 has
 of an editor from 1 January, Ada prefers Cy and Ana prefers Ben. In P-4, of the kind "Ballot", Ada voted No and Ana Yes.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -5,8 +5,6 @@ Eve is from Eveco, and Ana has no organisation. Benco alone has passed P-1. Ben 
 P-3 is scheduled, and P-4 is a draft.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """The group of `harbour.play` lives on from each release that saved it. save_release.py describes the files."""
 
-from __future__ import annotations
-
 import json
 import lzma
 import re

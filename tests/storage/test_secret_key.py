@@ -1,7 +1,5 @@
 """Without the server's key, no copy of the database shows a secret vote, a reply's proof or a pasted address."""
 
-from __future__ import annotations
-
 import json
 from hashlib import sha256
 from pathlib import Path

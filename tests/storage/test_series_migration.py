@@ -4,8 +4,6 @@ In the saved group, M-1 is in progress, and M-4 follows it on 8 December. An Und
 The board's M-2 was really cancelled, and M-6 follows it on 11 December.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """A write-up is saved whole or not at all when the process is killed, and a second **Save** doubles nothing."""
 
-from __future__ import annotations
-
 import os
 import signal
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Repeatable keys, salts and draws, which replace the system's source of random bytes."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Everything that a group's members can see, as flat values that can be compared."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -8,13 +8,11 @@ Example:
         start.restore(world)
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Hashable, Iterable, Mapping
 from contextlib import AbstractContextManager
 from datetime import datetime
 from functools import wraps
-from typing import Concatenate, NamedTuple, ParamSpec, TypeVar, cast
+from typing import Concatenate, NamedTuple, cast
 
 from adapters.console.gateway import RecordingGateway
 from adapters.console.users import ConsoleUsers
@@ -24,9 +22,7 @@ from tests.support.database.sqlite_pool import ACTIVE_POOLS
 from tests.support.harness import Actor, World
 from tests.support.keys import derive_keys_from
 
-P = ParamSpec("P")
-R = TypeVar("R")
-WorldSetup = Callable[Concatenate[World, P], Awaitable[R]]
+type WorldSetup[**P, R] = Callable[Concatenate[World, P], Awaitable[R]]
 
 
 class WorldState(NamedTuple):
@@ -69,7 +65,7 @@ class WorldSnapshot:
         simulation._display_names, simulation.last_response = dict(self._spellings), self._last_response
 
 
-def cached_setup(setup: WorldSetup[P, R]) -> WorldSetup[P, R]:
+def cached_setup[**P, R](setup: WorldSetup[P, R]) -> WorldSetup[P, R]:
     """Decorate a set-up function so that it runs once, and later tests restore a snapshot of its effects.
 
     Cached set-ups can follow one another. The function runs normally if anything else has changed the world,

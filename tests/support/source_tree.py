@@ -1,19 +1,15 @@
 """The product's modules, each parsed once for all tests that scan them."""
 
-from __future__ import annotations
-
 import ast
-import gc
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 ROOT = Path(__file__).parents[2]
 PRODUCT_PACKAGES = ("bot", "adapters", "commands", "storage")
-Node = TypeVar("Node", bound=ast.AST)
 
 
 @dataclass(frozen=True)
@@ -26,12 +22,7 @@ class SourceFile:
 
     @cached_property
     def tree(self) -> ast.Module:
-        # Python 3.11's parser fails if a finalizer formats a traceback while it runs.
-        gc.disable()
-        try:
-            return ast.parse(self.text)
-        finally:
-            gc.enable()
+        return ast.parse(self.text)
 
     @cached_property
     def _nodes_by_type(self) -> Mapping[type[ast.AST], Sequence[Any]]:
@@ -47,7 +38,7 @@ class SourceFile:
     def format_location(self, node: ast.AST) -> str:
         return f"{self.name}:{getattr(node, 'lineno', 1)}"
 
-    def list_nodes(self, kind: type[Node]) -> Sequence[Node]:
+    def list_nodes[Node: ast.AST](self, kind: type[Node]) -> Sequence[Node]:
         return self._nodes_by_type.get(kind, ())
 
     def iter_calls(self, *names: str) -> Iterator[ast.Call]:

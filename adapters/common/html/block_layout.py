@@ -1,7 +1,5 @@
 """The layout that `blocks.html` draws: which blocks share an element, and how long bars are."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Literal
 

@@ -4,17 +4,14 @@ HTML and images are not supported, so nothing is loaded from elsewhere. A named 
 so that its text cannot disguise where it leads.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import cache
 from html import escape
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, override
 from urllib.parse import urlsplit
 
 from markupsafe import Markup
-from typing_extensions import override
 
 from adapters.common.html.markup import HtmlMarkup, render_inline
 from bot.rendering.user_input import sanitize_text

@@ -3,17 +3,15 @@
 User input is escaped and otherwise unchanged. Only its http(s) URLs become links, with the URL as link text.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import field, replace
 from datetime import UTC, datetime
 from functools import cache
 from html import escape
+from typing import override
 
 from jinja2 import Environment, PackageLoader, StrictUndefined
-from typing_extensions import override
 
 from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
 from bot.contracts.interactions import UserLocale

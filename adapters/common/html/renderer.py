@@ -3,8 +3,6 @@
 The renderer knows no features, so any reply that can be shown in a chat can also be shown as a page.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ They all share the email's one token. The query names the button, and is signed,
 email offered.
 """
 
-from __future__ import annotations
-
 import hmac
 from collections.abc import Mapping
 from urllib.parse import urlencode

@@ -7,8 +7,6 @@ one of the two.
 aiohttp is imported only for a probe, because it is slow to load and the demo makes none.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from contextlib import suppress
@@ -200,7 +198,7 @@ class PublicUrlMonitor:
         except ClientSSLError:
             remedy = "Check the proxy's log. It needs ports 80 and 443 to obtain a certificate."
             return CheckResult("certificate", f"{url} has no certificate that browsers trust", remedy)
-        except (ClientError, TimeoutError, OSError):
+        except ClientError, TimeoutError, OSError:
             remedy = "Start Convenor and the proxy, and open ports 80 and 443. Then open the address on a phone."
             return CheckResult("network", f"{url} cannot be reached from this machine", remedy)
         if body.partition(" ")[0] != self._installation_id:

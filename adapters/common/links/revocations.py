@@ -1,7 +1,5 @@
 """The revocation of signed sessions and links, which is stored because a signature cannot be taken back."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final
 

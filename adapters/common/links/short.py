@@ -4,8 +4,6 @@ A short link looks less suspicious than a signed one to a recipient who does not
 link keeps the token out of a signed-in reader's address bar.
 """
 
-from __future__ import annotations
-
 from base64 import b32encode, urlsafe_b64decode
 from datetime import datetime
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """The decoding of submitted forms, and the check of their origin."""
 
-from __future__ import annotations
-
 import re
 from binascii import a2b_qp
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """The email addresses and secrets that features keep in the vault."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from datetime import datetime

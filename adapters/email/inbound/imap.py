@@ -5,8 +5,6 @@ should not remain in a mailbox. Unreadable emails, and replies whose original is
 while they have the flag.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import socket
@@ -208,16 +206,7 @@ def _wait_for_data(mailbox: BaseMailBox) -> None:
 
 def _has_buffered_input(client: IMAP4) -> bool:
     """Check for data that arrived with the previous line. Polling the socket would miss it."""
-    if "_readbuf" in vars(client):  # From Python 3.14, imaplib has its own buffer instead of a buffered file.
-        return any(vars(client)["_readbuf"])
-    timeout = client.sock.gettimeout()
-    client.sock.settimeout(0)
-    try:
-        return bool(vars(client)["file"].peek(1))
-    except OSError:
-        return False
-    finally:
-        client.sock.settimeout(timeout)
+    return any(vars(client)["_readbuf"])
 
 
 def _list_new_uids(mailbox: BaseMailBox, last_uid: int, now: datetime) -> list[int]:

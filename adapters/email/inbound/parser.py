@@ -4,8 +4,6 @@ The input may be malformed or forged. Only the sandbox process calls `parse_emai
 can take arbitrarily long to parse.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from email import message_from_bytes

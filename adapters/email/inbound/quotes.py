@@ -4,17 +4,14 @@
 the shape of the lines are used.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from html.parser import HTMLParser
 from itertools import takewhile
-from typing import Final
+from typing import Final, override
 from urllib.parse import unquote
 
 import quotequail
-from typing_extensions import override
 
 MAX_REPLY_TEXT_LENGTH: Final = 4000
 """The number of characters of a reply to keep. It exceeds what can be posted, so that a cut text never is."""

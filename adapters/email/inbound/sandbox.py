@@ -4,8 +4,6 @@ A hostile email therefore cannot delay other work. Each request is a 4-byte leng
 and each response is one line of JSON.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """The subprocess that `sandbox.py` starts. It imports only what parsing an email requires."""
 
-from __future__ import annotations
-
 import json
 import os
 import resource

@@ -1,12 +1,10 @@
 """The FastAPI application that has a route for each operation, and its OpenAPI description."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Coroutine, Mapping
 from functools import lru_cache
 from inspect import Parameter, Signature, getdoc
-from typing import Annotated, Any, Final, Literal
+from typing import Annotated, Any, Final, Literal, override
 from urllib.parse import urlencode
 
 from fastapi import APIRouter, Body, FastAPI, Header, Path, Request, Response
@@ -15,7 +13,6 @@ from fastapi.routing import APIRoute
 from pydantic import create_model
 from starlette.exceptions import HTTPException
 from starlette.routing import compile_path
-from typing_extensions import override
 
 from adapters.common.http import MAX_BODY_BYTES, get_path
 from adapters.web.api.bodies import make_body_model

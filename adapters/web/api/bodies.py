@@ -1,11 +1,9 @@
 """Request bodies that are generated from command declarations."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from datetime import datetime
-from typing import Annotated, Any, ClassVar, Literal, assert_never
+from typing import Annotated, Any, ClassVar, Literal, assert_never, override
 
 from pydantic import (
     Field,
@@ -15,7 +13,6 @@ from pydantic import (
     WrapValidator,
     create_model,
 )
-from typing_extensions import override
 
 from bot.contracts.arguments import join_list
 from bot.dates.results import MAX_PHRASE_LENGTH

@@ -1,7 +1,5 @@
 """The table of API operations, which is derived from the registry."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Final

@@ -1,12 +1,10 @@
 """The routes that lead to the API, its description and its reference page."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from functools import cached_property
 from importlib.resources import files
-from typing import Final, Generic
+from typing import Final
 
 from fastapi import FastAPI, Request, Response
 from fastapi.responses import FileResponse
@@ -20,7 +18,7 @@ from adapters.web.routing import create_page_router
 from adapters.web.views.guides import DOCS_DIR
 from adapters.web.views.layout import STATIC_DIR
 from bot.framework.registry import Registry
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 REFERENCE_PATH: Final = "/api/docs"
 _BUILT_IN_DESCRIPTION_FILE: Final = DOCS_DIR / "reference" / "openapi.json"
@@ -38,7 +36,7 @@ _REFERENCE_HEADERS: Final = {
 }
 
 
-class Api(Generic[T]):
+class Api[T: Transaction]:
     """The entry to the API, and the `router` that serves it.
 
     Generating the routes takes about a second, so it happens on first use, in a thread.

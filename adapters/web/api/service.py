@@ -1,14 +1,12 @@
 """Authentication and execution of API requests."""
 
-from __future__ import annotations
-
 import asyncio
 import hmac
 import json
 from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from dataclasses import field, replace
 from itertools import takewhile
-from typing import Final, Generic
+from typing import Final
 from weakref import WeakValueDictionary
 
 import fastapi
@@ -36,7 +34,7 @@ from bot.frozen import frozen
 from bot.i18n import Text, to_text
 from bot.i18n.catalog import find_supported_language
 from bot.ports.clock import Clock
-from bot.ports.store import T, TokenGrant, UnavailableError
+from bot.ports.store import TokenGrant, Transaction, UnavailableError
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.phrases import join_sentences
 from bot.rendering.plain_text import render_plain_text
@@ -82,7 +80,7 @@ class Caller:
         return f"api {hmac.digest(self.secret.encode(), json.dumps(parts).encode(), 'sha256').hex()}"
 
 
-class ApiService(Generic[T]):
+class ApiService[T: Transaction]:
     """What the API's routes do: authenticate, read and write.
 
     Args:
@@ -241,7 +239,7 @@ class ApiService(Generic[T]):
             return make_json_response(
                 _add_doubtful_rows(await self.read(caller, query, values), reply), status, headers
             )
-        except (ApiError, UnavailableError):  # The change is committed, so the response must not be an error.
+        except ApiError, UnavailableError:  # The change is committed, so the response must not be an error.
             return fastapi.Response(status_code=204)
 
 

@@ -1,7 +1,5 @@
 """The demo's simulated chat platform, which keeps the messages of the bot and of the members."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The demo's fictional group, and the commands that create its history."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime, timedelta

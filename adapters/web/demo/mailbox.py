@@ -1,21 +1,18 @@
 """The demo's mailbox, which keeps the emails that the application sends."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable
 from datetime import datetime
 from email.message import EmailMessage
 from email.utils import parseaddr
-from typing import Final
+from typing import Final, override
 
 from pydantic import BaseModel
-from typing_extensions import override
 
 from adapters.common.links.signing import LinkSigner
 from adapters.email.gateway import EmailGateway
 from bot.ports.clock import Clock
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.settings import Settings
 
 MAX_EMAILS: Final = 20
@@ -32,7 +29,7 @@ class StoredEmail(BaseModel):
     html: str
 
 
-class DemoMailbox(EmailGateway[T]):
+class DemoMailbox[T: Transaction](EmailGateway[T]):
     """An email gateway that keeps the latest emails, and never connects to a server."""
 
     def __init__(

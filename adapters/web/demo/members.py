@@ -1,7 +1,5 @@
 """The simulated members, who respond to the polls that the visitor opens. They support every proposal."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final
 

@@ -1,16 +1,12 @@
 """What the demo's chat client shows: its conversations, the bot's blocks and the command picker."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import field, replace
 from datetime import date
 from enum import StrEnum
 from itertools import pairwise
-from typing import Any, Final
-
-from typing_extensions import override
+from typing import Any, Final, override
 
 from adapters.common.html.markup import PageMarkup
 from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inputs, strip_links

@@ -1,7 +1,5 @@
 """The limits on the requests of one person, or of the anonymous visitors at one address."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import AsyncIterator

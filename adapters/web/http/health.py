@@ -1,7 +1,5 @@
 """The routes for operators: `/healthz`, `/readyz` and `/metrics`."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from hmac import compare_digest

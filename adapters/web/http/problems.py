@@ -1,7 +1,5 @@
 """Error responses, as problem details (RFC 9457)."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterable, Mapping
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Running an ASGI application on uvicorn, inside the application's event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import logging
@@ -10,9 +8,8 @@ import socket
 from collections.abc import Generator
 from contextlib import ExitStack, contextmanager, suppress
 from ipaddress import IPv4Network, IPv6Network
-from typing import TYPE_CHECKING, Final, Self
+from typing import TYPE_CHECKING, Final, Self, override
 
-from typing_extensions import override
 from uvicorn.config import Config
 from uvicorn.server import Server
 
@@ -49,7 +46,7 @@ OPEN_FILE_LIMIT: Final = 16 * 1024
 class _EmbeddedServer(Server):
     @contextmanager
     @override
-    def capture_signals(self) -> Generator[None, None, None]:
+    def capture_signals(self) -> Generator[None]:
         """Leave signals to the application, which has more to stop than this server."""
         yield
 

@@ -1,7 +1,5 @@
 """The page table. Each module of this package lists its pages in `PAGES` (see docs/development/web-pages.md)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import field, replace

@@ -1,7 +1,5 @@
 """`/ask/…`, which shows a command's form or reply, and `/do`, which executes it."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from typing import Annotated

@@ -4,8 +4,6 @@ The visitor fills in one form, previews the invitations, and confirms. Nothing i
 because each page carries the entered values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Annotated, Final
@@ -113,7 +111,7 @@ async def submit_form(site: SiteDep, http_request: fastapi.Request, submission: 
     claims = submission.page_claims
     try:
         values = dict(parse_submission(submission.fields, make_request(claims, http_request)).arguments)
-    except (BadSignatureError, ValueError):
+    except BadSignatureError, ValueError:
         return make_redirect("/start")
     if claims.group_creation is None:
         return await _render_forbidden(site, http_request)
@@ -201,7 +199,7 @@ async def _render_expired_form(
     try:
         fields = parse_form_fields(http_request)
         values = parse_submission(fields, make_request(page, http_request)).arguments
-    except (BadSignatureError, ValueError):
+    except BadSignatureError, ValueError:
         return make_redirect("/start")
     can_create = await site.can_create_group(session.account if session else None)
     if can_create or (page.group_creation and not await site.has_groups()):

@@ -1,7 +1,5 @@
 """The file behind **Add to calendar**. Its link needs no session, because members in a chat may have none."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from functools import partial
 
@@ -16,7 +14,7 @@ from bot.contracts.calendar_event import CalendarEvent
 from bot.framework import hooks
 from bot.framework.registry import Registry
 from bot.i18n import Text
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 router = create_page_router()
 
@@ -40,7 +38,7 @@ async def download_event(site: SiteDep, request: Request) -> Response:
     )
 
 
-def _find_event(registry: Registry[T], claims: EventClaims, tx: T) -> CalendarEvent | None:
+def _find_event[T: Transaction](registry: Registry[T], claims: EventClaims, tx: T) -> CalendarEvent | None:
     since = datetime.fromtimestamp(claims.since_timestamp, UTC)
     calendars = registry.get_hooks(hooks.calendar_events_hook)
     events = (event for list_events in calendars for event in list_events(tx, claims.group_id, since))

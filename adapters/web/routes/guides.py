@@ -1,7 +1,5 @@
 """The guides as web pages, with a sidebar and a search. They are in English, and work without the database."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from functools import cache

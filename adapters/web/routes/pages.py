@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Awaitable, Callable
-from typing import Annotated, Final, TypeAlias
+from typing import Annotated, Final
 from urllib.parse import parse_qsl
 
 import fastapi
@@ -23,7 +23,7 @@ from adapters.web.routing import (
 from adapters.web.services.page_requests import PageSession
 from adapters.web.services.pages import PublicPages
 from bot.i18n.catalog import find_supported_language
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 _GROUP_URL: Final = re.compile(
     rf"/({GROUP_PATTERN})(?:/([A-Z]-{SHORT_ID_NUMBER_PATTERN}|[a-z]+|{PERIOD_PATTERN}))?(\.[a-z]+)?"
@@ -31,14 +31,16 @@ _GROUP_URL: Final = re.compile(
 _LANGUAGE_COOKIE_SECONDS: Final = 365 * 24 * 3600
 
 
-def create_router(pages: PublicPages[T], find_reader: Callable[..., Awaitable[PageSession | None]]) -> APIRouter:
+def create_router[T: Transaction](
+    pages: PublicPages[T], find_reader: Callable[..., Awaitable[PageSession | None]]
+) -> APIRouter:
     """Create the routes for the installed features. They match every path, so include them last.
 
     Args:
         find_reader: The dependency that returns the signed-in user, or None for the public.
     """
     router = create_page_router()
-    Reader: TypeAlias = Annotated[PageSession | None, Depends(find_reader)]
+    type Reader = Annotated[PageSession | None, Depends(find_reader)]
 
     @router.post("/language")
     async def select_language(http_request: fastapi.Request) -> fastapi.Response:

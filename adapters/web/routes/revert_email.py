@@ -3,8 +3,6 @@
 It needs no session and ignores revocations, because a thief can end all other links.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from typing import Annotated, Final
 

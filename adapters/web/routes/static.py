@@ -1,7 +1,5 @@
 """The stylesheet, the script and the other files that are the same for everyone."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

@@ -1,11 +1,9 @@
 """The files of a group: its audit log, calendar, feeds and exports."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Final, Generic
+from typing import Final
 from urllib.parse import urlencode
 
 import fastapi
@@ -28,13 +26,13 @@ from adapters.web.views.layout import (
     PageLayout,
 )
 from bot.contracts.interactions import Reply, Request
-from bot.domain.schemas import CursorPage, Listable, S, Schema, Viewer
+from bot.domain.schemas import CursorPage, Listable, Schema, Viewer
 from bot.engine.dispatcher import Engine
 from bot.engine.queries import load_viewer, run_queries
 from bot.errors import ErrorCode, not_found_error
 from bot.framework.permissions import find_readable_calendar
 from bot.i18n import Text
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 MAX_EXPORT_PAGES_PER_LIST: Final = 20
 """The number of pages of a list that a file includes. It then says where the list continues."""
@@ -48,7 +46,7 @@ _EXPORTED_LISTS: Final[tuple[tuple[str, Mapping[str, str]], ...]] = (
 """The queries and filters that make up a group's export."""
 
 
-class GroupFiles(Generic[T]):
+class GroupFiles[T: Transaction]:
     """The renderer of files. A `CommandError` means that the reader gets the 404 page."""
 
     def __init__(self, engine: Engine[T], url: str, layout: PageLayout) -> None:
@@ -94,7 +92,9 @@ class GroupFiles(Generic[T]):
             case _:
                 raise not_found_error(Text("Page not found."))
 
-    async def _read_pages(self, request: Request, path: str, first: CursorPage[S], max_pages: int) -> CursorPage[S]:
+    async def _read_pages[S: Schema](
+        self, request: Request, path: str, first: CursorPage[S], max_pages: int
+    ) -> CursorPage[S]:
         """Extend a list's first page with those that follow, up to `max_pages` in total."""
         items = [*first.items]
         cursor = first.next_cursor

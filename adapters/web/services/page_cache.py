@@ -1,7 +1,5 @@
 """The brief cache that anonymous visitors share."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Final
 

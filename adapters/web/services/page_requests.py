@@ -1,7 +1,5 @@
 """The reader of a page, and the request that the engine gets for them."""
 
-from __future__ import annotations
-
 from typing import Final
 from urllib.parse import urlencode
 

@@ -1,7 +1,5 @@
 """The emails that tell the owner of a link what was done with it, because somebody else may have the link."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from adapters.common.html.renderer import get_title_from_blocks
@@ -15,13 +13,13 @@ from bot.domain.members import resolve_locale
 from bot.engine.dispatcher import Engine
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.i18n import LazyText, Text, verbatim_text
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.rendering.formatter import format_plain_text
 from bot.rendering.reply_json import serialize_reply
 from bot.system import generate_key
 
 
-async def prepare_receipt(
+async def prepare_receipt[T: Transaction](
     engine: Engine[T], owner: AccountRef, request: Request, *, signs_in: bool
 ) -> Callable[[T, Reply], None]:
     """Return the `Request.before_commit` that queues the receipt of a request."""
@@ -56,7 +54,7 @@ async def prepare_receipt(
     return enqueue_receipt
 
 
-async def _find_entity_title(engine: Engine[T], owner: AccountRef, request: Request) -> LazyText | None:
+async def _find_entity_title[T: Transaction](engine: Engine[T], owner: AccountRef, request: Request) -> LazyText | None:
     """Return the title of the entity that a request acts on, if the owner may see it."""
     # Unlike a form or a draft, a button names every entity by key, and so has no prefixes.
     values = tuple(

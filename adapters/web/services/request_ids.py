@@ -1,7 +1,5 @@
 """The ids by which every instance recognises a form that was submitted twice."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 from adapters.common.links.submitted_forms import FormSubmission

@@ -5,12 +5,10 @@ the last one that has failed, so that it outlives a restart. An instance that st
 send a link that another sends too.
 """
 
-from __future__ import annotations
-
 import logging
 from collections import deque
 from datetime import datetime, timedelta
-from typing import Final, Generic
+from typing import Final
 
 from pydantic import BaseModel
 
@@ -21,7 +19,7 @@ from bot.contracts.interactions import UserLocale
 from bot.errors import GatewayError
 from bot.i18n import Text, verbatim_text
 from bot.ports.clock import Clock
-from bot.ports.store import T
+from bot.ports.store import Transaction
 from bot.ports.vault import EXPIRING_NAMESPACE_PREFIX, Vault
 from bot.rendering.reply_json import deserialize_reply
 
@@ -62,7 +60,7 @@ class LinkEmail(BaseModel, frozen=True):
         )
 
 
-class RequestedEmailSender(Generic[T]):
+class RequestedEmailSender[T: Transaction]:
     """A sender that keeps failed emails until `retry` delivers them or they expire."""
 
     def __init__(self, gateway: EmailGateway[T], vault: Vault, clock: Clock) -> None:

@@ -1,7 +1,5 @@
 """Conversion of browser requests to engine requests."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import fastapi

@@ -1,7 +1,5 @@
 """The services that all routes of one site share."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any, Final
 

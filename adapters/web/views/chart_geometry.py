@@ -4,13 +4,9 @@ Horizontal values are percentages of the width, so that a chart stretches and it
 pixels from the top.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
-from typing import Final
-
-from typing_extensions import override
+from typing import Final, override
 
 from bot.frozen import frozen
 from bot.i18n import TextArg

@@ -3,10 +3,6 @@
 A command is shown by its title, and a parameter by the label of its field.
 """
 
-from __future__ import annotations
-
-from typing import Generic
-
 from bot.addresses import ChannelRef
 from bot.blocks import Button
 from bot.contracts.interactions import Request, RequestSource, SystemActor
@@ -18,7 +14,7 @@ from bot.framework.signature import CommandSignature, Param
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, verbatim_text
 from bot.parse.tokenizer import tokenize_line
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 
 def is_command_open_to_visitors(signature: CommandSignature) -> bool:
@@ -32,7 +28,7 @@ def is_join_command(signature: CommandSignature) -> bool:
 
 
 @frozen
-class CommandLabelResolver(Generic[T]):
+class CommandLabelResolver[T: Transaction]:
     """A resolver of typed commands and parameters to buttons and labels."""
 
     engine: Engine[T]

@@ -1,7 +1,5 @@
 """Responses that a browser saves as a file."""
 
-from __future__ import annotations
-
 from pathlib import PurePath
 from typing import Final
 

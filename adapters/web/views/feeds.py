@@ -1,7 +1,5 @@
 """Machine-readable versions of a page: Atom, CSV and JSON."""
 
-from __future__ import annotations
-
 import csv
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime

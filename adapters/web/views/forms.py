@@ -1,7 +1,5 @@
 """Rendering of forms as HTML, and parsing of what a browser submits."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace

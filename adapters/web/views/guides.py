@@ -3,8 +3,6 @@
 URL paths mirror the paths of the files, so relative links between guides work unchanged.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

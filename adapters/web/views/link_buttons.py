@@ -1,9 +1,6 @@
 """Detection of buttons that only open a form or a list, which pages render as links."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Generic
 from urllib.parse import quote, urlencode
 
 from adapters.web.pages import GROUP, list_pages
@@ -13,11 +10,11 @@ from bot.engine.dispatcher import Engine
 from bot.framework.commands import GroupScope, Menu, NewMenuItem
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
-from bot.ports.store import T
+from bot.ports.store import Transaction
 
 
 @frozen
-class ButtonUrlResolver(Generic[T]):
+class ButtonUrlResolver[T: Transaction]:
     """A resolver of navigation buttons to URLs."""
 
     engine: Engine[T]

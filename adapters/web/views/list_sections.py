@@ -1,7 +1,5 @@
 """The division of long lists into sections with headings. Rows keep their order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 from itertools import groupby

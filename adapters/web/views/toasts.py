@@ -1,7 +1,5 @@
 """Toasts, which say what a command has done, under a headline of a few words. They are derived from its reply."""
 
-from __future__ import annotations
-
 import re
 from functools import partial
 from typing import Final

@@ -1,7 +1,5 @@
 """What the subcommands share: errors, settings, options and confirmation."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from contextlib import nullcontext

@@ -1,7 +1,5 @@
 """The subcommands that migrate, back up, restore and copy the database."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from pathlib import Path
 from typing import TYPE_CHECKING

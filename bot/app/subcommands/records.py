@@ -1,7 +1,5 @@
 """The subcommands that export, import and verify a group's records, and show the delivery log."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING

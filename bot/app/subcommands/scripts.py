@@ -1,7 +1,5 @@
 """The subcommands that play scripts on the console platform."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable, Iterator

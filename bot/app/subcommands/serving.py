@@ -1,7 +1,5 @@
 """The subcommand `run`, which serves the platforms or the demo."""
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

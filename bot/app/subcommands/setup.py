@@ -1,7 +1,5 @@
 """The subcommands that set up and check an installation."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterator
 from pathlib import Path
@@ -37,7 +35,7 @@ def run_init(options: Namespace) -> int:
     start_logging(None, default_level="error")
     try:
         add_platform()
-    except (KeyboardInterrupt, EOFError):
+    except KeyboardInterrupt, EOFError:
         raise CliError("Nothing was saved.", EXIT_SIGNAL_BASE + signal.SIGINT) from None
     except OSError as error:
         raise CliError(f".env cannot be written: {error.strerror}. Use a folder that you can write to.") from error

@@ -13,13 +13,9 @@ Values name an option by its zero-based index. Texts and results name it by its 
 Nothing here validates a ballot. `commands.polls.domain.ballots` does that when it reads what a voter typed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
-from typing import Final
-
-from typing_extensions import override
+from typing import Final, override
 
 from bot.domain.polls.methods import VotingMethod
 from bot.frozen import frozen

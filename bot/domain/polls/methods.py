@@ -1,7 +1,5 @@
 """Voting methods and their fixed properties. `docs/reference/polls.md` describes them for users."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from enum import StrEnum
 from functools import cached_property

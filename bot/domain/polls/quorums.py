@@ -1,12 +1,8 @@
 """Quorums: how many must vote for a poll to have any result."""
 
-from __future__ import annotations
-
 import re
 from fractions import Fraction
-from typing import Final
-
-from typing_extensions import override
+from typing import Final, override
 
 from bot.domain.polls.thresholds import Threshold, is_valid_share, parse_share
 from bot.frozen import frozen

@@ -4,15 +4,11 @@ Bodies differ in the denominator: the GNSO Council uses all seats (GNSO Operatin
 and Robert's Rules uses the votes for and against. Each threshold therefore names its base.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from enum import StrEnum
 from fractions import Fraction
-from typing import Final
-
-from typing_extensions import override
+from typing import Final, override
 
 from bot.frozen import frozen
 from bot.i18n.input_words import compile_localized_pattern, make_keyword_set, to_english_keywords

@@ -1,7 +1,5 @@
 """The reason for a poll's result and the figures that explain it. `commands.polls.views` renders them."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 from bot.frozen import frozen

@@ -1,7 +1,5 @@
 """Handlers for progress notes, which follow the rules in commands/common/moderation.py."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from bot.i18n import Text

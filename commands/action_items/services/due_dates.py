@@ -1,7 +1,5 @@
 """The due date and the series that a command's arguments give an action item."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 

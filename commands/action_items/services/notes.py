@@ -1,7 +1,5 @@
 """Adding, editing, deleting and hiding progress notes."""
 
-from __future__ import annotations
-
 from bot.errors import require_change
 from bot.framework.quotas import require_remaining_quota
 from bot.ids import ParticipantNumber

@@ -4,8 +4,6 @@ Every change of status or assignees ends in `record_change`, which compares who 
 Commands and event listeners therefore cannot differ in whom they notify.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from datetime import datetime
 from typing import Any, Final

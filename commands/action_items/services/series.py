@@ -1,7 +1,5 @@
 """Changing or cancelling one date of a repeating action item, or all later ones too."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Taking an erased member's time zone out of the action items that follow it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.dates.recurrence import Recurrence

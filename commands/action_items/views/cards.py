@@ -1,7 +1,5 @@
 """The lines, buttons, details and confirmations of action items."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime

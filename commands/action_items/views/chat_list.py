@@ -1,7 +1,5 @@
 """The list of action items in chat, with a button beside each."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The names of members' states, which the member list and the settings share."""
 
-from __future__ import annotations
-
 from typing import assert_never
 
 from bot.domain.notifications import MemberState

@@ -4,8 +4,6 @@ Each person's planner logs what is due as queued for the channel. The group's jo
 those entries into new posts, because an edit alerts nobody.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from datetime import timedelta

@@ -1,11 +1,8 @@
 """Collecting what is pending for a person, for the planner and for the messages that it queues."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime
-from types import MappingProxyType
 
 from bot.addresses import AccountRef
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, NEWS_PERIOD
@@ -29,7 +26,7 @@ def collect_pending_inbox_items(
     tx: UnitOfWork,
     now: datetime,
     settings: NotificationSettings,
-    mention_routes: Mapping[int, MentionRoute] = MappingProxyType({}),
+    mention_routes: Mapping[int, MentionRoute] = frozendict(),
 ) -> dict[str, InboxItem]:
     """Return a person's pending items from all features, by planning key and most urgent first.
 

@@ -1,7 +1,5 @@
 """Texts about office holders."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.i18n import LazyText, Text

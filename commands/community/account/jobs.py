@@ -1,7 +1,5 @@
 """Jobs that run the notification planner."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.addresses import ChannelRef

@@ -1,7 +1,5 @@
 """Reactions that keep a person's profile, planned notifications and daily message up to date."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.blocks import Paragraph, StatusLine

@@ -1,7 +1,5 @@
 """The read models of a person's inbox and account."""
 
-from __future__ import annotations
-
 from pydantic import AwareDatetime
 
 from bot.domain.notifications import NotificationFrequency

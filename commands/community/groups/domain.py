@@ -1,7 +1,5 @@
 """Values and rules of a group's settings, stakeholder groups, page address, channels, holidays and checklist."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The job that reminds a group of a holiday."""
 
-from __future__ import annotations
-
 from bot.dates.timezones import to_local_date
 from bot.domain.members import GroupProfile, GroupStatus
 from commands.common.context import Context

@@ -1,7 +1,5 @@
 """The reaction to a channel getting a group."""
 
-from __future__ import annotations
-
 from bot.framework.events import ChannelAdded, GroupCreated
 from commands.common.context import Context
 from commands.community.groups import notifications

@@ -1,7 +1,5 @@
 """Announcements in a group's channels, and inbox items about failed deliveries."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import timedelta
 from functools import partial

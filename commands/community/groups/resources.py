@@ -1,7 +1,5 @@
 """The queries that serve groups and their settings to pages and to the API."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from functools import partial
 

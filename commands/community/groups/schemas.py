@@ -1,7 +1,5 @@
 """The read models of groups."""
 
-from __future__ import annotations
-
 from pydantic import AwareDatetime
 
 from bot.domain.members import JoinPolicy

@@ -1,7 +1,5 @@
 """The holidays on a group's page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from bot.domain.schemas import OverviewEntry, OverviewSection

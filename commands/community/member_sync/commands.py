@@ -1,7 +1,5 @@
 """Declarations of the member sync commands. Platforms invoke all but the last to report changes."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from bot.framework.commands import Command, FormSpec, GroupScope, Permission

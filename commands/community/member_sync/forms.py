@@ -1,7 +1,5 @@
 """The form for replacing a deleted platform role."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

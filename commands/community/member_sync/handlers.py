@@ -1,7 +1,5 @@
 """Handlers for the changes that platforms report, and for replacing a deleted role."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Scheduled work for member sync."""
 
-from __future__ import annotations
-
 from bot.framework.events import MemberLeft
 from commands.common.context import Context
 from commands.common.offices import office_announcements, office_changes, office_holders

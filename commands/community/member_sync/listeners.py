@@ -1,7 +1,5 @@
 """Reactions to changes of members and of role mappings."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import RequestSource
 from bot.contracts.member_sync import MemberStatus
 from bot.domain.members import Role, RoleSyncMode

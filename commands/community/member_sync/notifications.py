@@ -1,7 +1,5 @@
 """Inbox items about deactivated members, hidden channels, deleted roles and groups without a coordinator."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import partial
 

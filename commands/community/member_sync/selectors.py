@@ -1,7 +1,5 @@
 """Finding deactivated members and deleted platform roles."""
 
-from __future__ import annotations
-
 from bot.errors import not_found_error
 from bot.i18n import Text
 from bot.ids import MembershipId

@@ -1,7 +1,5 @@
 """Digest lines about memberships that have lapsed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from bot.framework.summaries import SummaryContext, SummaryItem

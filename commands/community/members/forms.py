@@ -1,7 +1,5 @@
 """Form customisers for joining, adding, importing and removing members, and for changing a role."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime, time

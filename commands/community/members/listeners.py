@@ -1,7 +1,5 @@
 """Reactions to an added member's first command, a member's leaving, and the end of a recall."""
 
-from __future__ import annotations
-
 from bot.framework.events import FirstCommandUsed, PollEndReason
 from bot.i18n import LazyText
 from commands.common.context import Context

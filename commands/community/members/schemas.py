@@ -1,12 +1,10 @@
 """The read models of members."""
 
-from __future__ import annotations
-
 from datetime import UTC
 from enum import StrEnum
+from typing import override
 
 from pydantic import AwareDatetime
-from typing_extensions import override
 
 from bot.domain.members import Role
 from bot.domain.notifications import MemberState

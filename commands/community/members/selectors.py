@@ -1,7 +1,5 @@
 """Finding and suggesting members, stakeholder groups and linked accounts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """The members' states, and who joined, left or moved, for digests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 

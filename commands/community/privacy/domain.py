@@ -1,7 +1,5 @@
 """The jobs of data retention, and the pagination of a data export within the limits of every platform."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -3,8 +3,6 @@
 Erasure cannot be undone, so the days are counted one by one, and only after the warning has been delivered.
 """
 
-from __future__ import annotations
-
 import logging
 from dataclasses import replace
 from datetime import timedelta

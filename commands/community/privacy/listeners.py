@@ -1,7 +1,5 @@
 """The reaction to the end of a poll."""
 
-from __future__ import annotations
-
 from bot.framework.events import PollEnded
 from commands.common.context import Context
 from storage.db.saved_rows import keep_after_undo

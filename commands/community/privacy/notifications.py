@@ -1,7 +1,5 @@
 """Warnings that personal data will be erased at the end of the retention period."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import groupby
 from typing import Final

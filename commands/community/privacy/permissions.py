@@ -1,7 +1,5 @@
 """Permission checks for erasing personal data."""
 
-from __future__ import annotations
-
 from bot.errors import CommandError
 from bot.i18n import Code, Text, join_and
 from commands.common.context import Context

@@ -1,7 +1,5 @@
 """Rendering of the privacy summary, the data export and the confirmation of an erasure."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The declaration of the search command."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Page, Permission

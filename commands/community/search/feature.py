@@ -1,7 +1,5 @@
 """The declaration of the search feature."""
 
-from __future__ import annotations
-
 from bot.framework.feature import Feature
 from bot.framework.router import collect_handlers
 from bot.i18n import Text

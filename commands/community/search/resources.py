@@ -1,7 +1,5 @@
 """The query that serves the search to its page and to the API."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The read models of a search."""
 
-from __future__ import annotations
-
 from pydantic import AwareDatetime
 
 from bot.domain.schemas import CursorPage, FilterText, Schema

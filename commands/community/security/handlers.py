@@ -1,7 +1,5 @@
 """Handlers of the commands that sign out everywhere, and that change or restore an email address."""
 
-from __future__ import annotations
-
 from bot.blocks import ButtonRow, Heading, Paragraph
 from bot.contracts.auth import EMAIL_CHANGE_REVERT_PERIOD
 from bot.contracts.interactions import Reply

@@ -1,7 +1,5 @@
 """Revoking credentials, and changing an email address so that the previous one can take the account back."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 

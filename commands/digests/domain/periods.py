@@ -1,7 +1,5 @@
 """The period of a digest: its length, what is news in it, and what an earlier digest has told."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime, timedelta
 

@@ -1,7 +1,5 @@
 """The merging of what the inbox and several sections say about one thing into one row."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 

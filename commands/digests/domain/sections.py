@@ -5,8 +5,6 @@ to the reader, such as "Vote on P-1", and can come from any of their groups. Wit
 id are about the same thing.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.domain.members import GroupProfile

@@ -4,8 +4,6 @@ Coordinators and subscribers get the scheduled issues or, in another time zone, 
 clock. Other members without a chat get a shorter one each week, at the hour of their daily message.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Everything that this feature registers with the engine."""
 
-from __future__ import annotations
-
 from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct
 from bot.framework.events import ClickedEntityNotFound, TypedEntityNotFound
 from bot.framework.feature import Feature, OutboxMessageType, listen_for

@@ -1,7 +1,5 @@
 """What happens when somebody clicks a button whose entity was lost in a restore."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from bot.framework.events import ClickedEntityNotFound, TypedEntityNotFound

@@ -1,7 +1,5 @@
 """The notice that channels receive after a backup was restored."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.contracts.interactions import MessageContent

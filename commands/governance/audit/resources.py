@@ -1,7 +1,5 @@
 """The queries that serve the audit log to pages and to the API."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import timedelta
 from typing import Final

@@ -1,7 +1,5 @@
 """The read models of the audit log."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Recording the gap in each group's audit log after a backup was restored, and announcing it."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.domain import audit_chain

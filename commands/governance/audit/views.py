@@ -1,7 +1,5 @@
 """Rendering of the audit log, of its verification, and of the restore notice."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial

@@ -1,7 +1,5 @@
 """The forms that set the quorum and a kind of decision."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

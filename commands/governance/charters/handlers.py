@@ -1,7 +1,5 @@
 """Handlers that show and change a group's charter."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial

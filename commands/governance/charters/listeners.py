@@ -1,7 +1,5 @@
 """What happens when the vote on a charter ends."""
 
-from __future__ import annotations
-
 from bot.framework.events import PollEndReason
 from commands.common.context import Context
 from commands.governance.charters import services

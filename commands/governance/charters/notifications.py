@@ -1,7 +1,5 @@
 """The announcement of a newly adopted charter."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import MessageContent
 from bot.domain.members import GroupProfile
 from bot.framework.context import MessageContext

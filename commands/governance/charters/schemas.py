@@ -1,7 +1,5 @@
 """The read models of decision rules."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 from pydantic import AwareDatetime

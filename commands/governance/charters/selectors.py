@@ -1,7 +1,5 @@
 """Reading a group's charter, and the presets, each of which is a TOML file named after it."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -9,7 +7,6 @@ from datetime import timedelta
 from difflib import get_close_matches
 from functools import lru_cache
 from pathlib import Path
-from types import MappingProxyType
 
 from bot.contracts.form_fields import Suggestion
 from bot.domain.charter_values import format_duration
@@ -62,7 +59,7 @@ def load_preset(file: Path) -> Charter:
 def load_presets() -> Mapping[str, Charter]:
     """Return all presets by name, generic ones first. The files are read only once."""
     others = sorted({file.stem for file in PRESETS_DIR.glob("*.toml")} - {*ORGANIZATION_NEUTRAL_PRESET_NAMES})
-    return MappingProxyType(
+    return frozendict(
         {name: load_preset(PRESETS_DIR / f"{name}.toml") for name in (*ORGANIZATION_NEUTRAL_PRESET_NAMES, *others)}
     )
 

@@ -1,7 +1,5 @@
 """Charter changes in digests, and the group's own words that publishing carries over."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import datetime
 

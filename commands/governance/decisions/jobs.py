@@ -1,7 +1,5 @@
 """Scheduled jobs for decisions."""
 
-from __future__ import annotations
-
 from commands.common.context import Context
 from commands.governance.decisions.selectors.disputes import list_current_cases
 from commands.governance.decisions.services import appealing

@@ -1,7 +1,5 @@
 """What happens to decisions when a poll ends."""
 
-from __future__ import annotations
-
 from bot.framework.events import PollEnded, PollEndReason
 from commands.common.context import Context
 from commands.governance.decisions.services import determining

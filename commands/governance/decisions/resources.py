@@ -1,7 +1,5 @@
 """The queries that serve decisions to pages and to the API."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final

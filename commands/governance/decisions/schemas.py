@@ -1,11 +1,8 @@
 """The read models of decisions."""
 
-from __future__ import annotations
-
-from typing import ClassVar
+from typing import ClassVar, override
 
 from pydantic import AwareDatetime
-from typing_extensions import override
 
 from bot.domain.schemas import (
     Action,

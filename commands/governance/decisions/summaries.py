@@ -1,7 +1,5 @@
 """Decisions in digests, agendas, minutes, calendars, reports and webhooks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The values that services return and that Undo keeps, and the rules for comments."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.blocks import Block

@@ -1,7 +1,5 @@
 """Listeners that keep objections in step with votes, edits and memberships."""
 
-from __future__ import annotations
-
 from bot.framework.events import MemberDeactivated, MemberLeft, MembersRemoved
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import format_participant

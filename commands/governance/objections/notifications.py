@@ -1,7 +1,5 @@
 """Inbox items about objections."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW

@@ -1,7 +1,5 @@
 """The queries that serve objections and comments to pages and to the API."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import Literal

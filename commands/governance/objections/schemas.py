@@ -1,13 +1,10 @@
 """The read models of objections and comments."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from datetime import UTC, datetime
-from typing import Literal
+from typing import Literal, override
 
 from pydantic import AwareDatetime, Field
-from typing_extensions import override
 
 from bot.domain.schemas import Action, CursorPage, Schema, StakeholderGroupRef, Tabular
 from commands.polls.schemas import Poll, TextSegment, Vote

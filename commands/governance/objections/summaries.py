@@ -1,7 +1,5 @@
 """Objections in digests, agendas, minutes and reports."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Scheduled work for terms of office."""
 
-from __future__ import annotations
-
 from bot.domain.members import GroupStatus
 from commands.common.context import Context
 from commands.common.offices import terms_of_office

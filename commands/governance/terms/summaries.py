@@ -1,7 +1,5 @@
 """Officers and their terms on the pinned card and the group's page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import datetime
 

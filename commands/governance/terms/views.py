@@ -1,7 +1,5 @@
 """Rendering of office holders and their terms."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime

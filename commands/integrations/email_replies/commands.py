@@ -1,7 +1,5 @@
 """Declarations of the commands that handle replies by email."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Annotated
 

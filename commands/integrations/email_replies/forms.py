@@ -1,7 +1,5 @@
 """The form on which the author of an email confirms it as a vote, a comment or an objection."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Handlers of inbound email, and of the page on which its author confirms a reply."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from typing import Final

@@ -1,7 +1,5 @@
 """The emails that the bot sends in response to replies."""
 
-from __future__ import annotations
-
 from bot.addresses import AccountRef, MessageRef
 from bot.blocks import ButtonRow, Heading
 from bot.contracts.interactions import MessageContent, Reply

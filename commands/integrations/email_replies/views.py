@@ -1,7 +1,5 @@
 """Responses to replies by email. Each begins with its subject as a heading, and has one button to a web page."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Listing outside recipients and resuming them. `storage.integrations.recipients` decides which are paused."""
 
-from __future__ import annotations
-
 from bot.blocks import Block, ButtonRow, Heading, Paragraph
 from bot.contracts.interactions import Reply
 from bot.errors import NothingChanged

@@ -1,7 +1,5 @@
 """The reaction to the departure of a recipient's owner."""
 
-from __future__ import annotations
-
 from bot.framework.events import Event
 from commands.common.context import Context
 from storage.account import planner_jobs

@@ -1,7 +1,5 @@
 """Asking coordinators whether paused recipients should be resumed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Finding, naming and suggesting outside recipients."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from hashlib import sha256
 

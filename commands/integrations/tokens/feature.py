@@ -1,7 +1,5 @@
 """Everything that this feature registers with the engine."""
 
-from __future__ import annotations
-
 from bot.framework.feature import EntityLookup, Feature
 from bot.framework.params import EmptyState
 from bot.framework.router import collect_handlers

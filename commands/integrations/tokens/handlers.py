@@ -1,7 +1,5 @@
 """Creating, listing and revoking API tokens. Tokens belong to no group, so no audit log mentions them."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Final
 

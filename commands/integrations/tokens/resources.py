@@ -1,7 +1,5 @@
 """The query that serves API tokens to pages and to the API."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.framework.calls import button_for

@@ -1,7 +1,5 @@
 """The read models of API tokens."""
 
-from __future__ import annotations
-
 from pydantic import AwareDatetime
 
 from bot.domain.schemas import Action, Schema, SinglePage

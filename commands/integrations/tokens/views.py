@@ -1,7 +1,5 @@
 """Rendering of a new API token, and of a person's tokens."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial

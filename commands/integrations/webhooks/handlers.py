@@ -1,7 +1,5 @@
 """Handlers of the webhook commands. Only the host of a webhook's URL is ever shown."""
 
-from __future__ import annotations
-
 from bot.blocks import Block, ButtonRow, Heading, Paragraph
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for

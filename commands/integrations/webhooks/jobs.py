@@ -1,7 +1,5 @@
 """Scheduled work for webhooks."""
 
-from __future__ import annotations
-
 from bot.domain.audit_chain import format_timestamp
 from commands.common.context import Context
 from commands.integrations.webhooks import notifications, services

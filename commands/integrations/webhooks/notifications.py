@@ -4,8 +4,6 @@ An event's type says what happened. Its data describe the decision at the time o
 retry never delivers an older state.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The query that serves webhooks to pages and to the API."""
 
-from __future__ import annotations
-
 from bot.framework.calls import button_for
 from bot.framework.permissions import list_allowed_actions
 from bot.i18n import Text

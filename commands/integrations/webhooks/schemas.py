@@ -1,7 +1,5 @@
 """The read models of webhooks."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from pydantic import AwareDatetime

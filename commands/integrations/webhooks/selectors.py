@@ -1,7 +1,5 @@
 """Finding and suggesting a group's webhooks, and reading the state of their deliveries."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Literal, NamedTuple
 from urllib.parse import urlsplit

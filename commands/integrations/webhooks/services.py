@@ -1,7 +1,5 @@
 """Adding, removing and testing webhooks, and retrying their deliveries."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from contextlib import suppress
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Texts and buttons for webhooks."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The handler of `/disclose`."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import Reply
 from bot.errors import FormRequired
 from bot.framework.params import CLEARED

@@ -1,7 +1,5 @@
 """Saving a statement of interest."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from bot.errors import require_change

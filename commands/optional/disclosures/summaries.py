@@ -1,7 +1,5 @@
 """Statements of interest on members' profiles."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from bot.domain.members import Role

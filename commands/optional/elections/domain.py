@@ -1,7 +1,5 @@
 """Rules about the timing of elections."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 
 from bot.dates.timezones import end_of_day, start_of_day

@@ -1,7 +1,5 @@
 """Customisers of the forms that open an election and nominate a candidate."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The commands that open an election, nominate a candidate and withdraw."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Scheduled work for elections."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.domain.members import GroupProfile

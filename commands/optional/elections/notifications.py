@@ -1,7 +1,5 @@
 """Inbox items about nominations, and the announcement of an unfilled seat."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from bot.blocks import Button, ButtonRow, Paragraph

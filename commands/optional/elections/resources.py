@@ -1,7 +1,5 @@
 """The query that serves a poll's election to pages and to the API."""
 
-from __future__ import annotations
-
 from bot.domain.polls.choices import format_option_key
 from bot.errors import not_found_error
 from bot.framework.resources import Mutation, Query, make_action

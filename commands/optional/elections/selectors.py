@@ -1,7 +1,5 @@
 """Finding the polls, candidates and office holders of an election."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 

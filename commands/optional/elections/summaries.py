@@ -1,7 +1,5 @@
 """The section that an election adds to the details and pages of its two polls."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Customisers of the forms that add and edit an entry."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

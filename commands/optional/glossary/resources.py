@@ -1,7 +1,5 @@
 """The query that serves the library to pages and to the API."""
 
-from __future__ import annotations
-
 from bot.domain.schemas import PAGE_SIZE
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query, list_after_cursor, make_action

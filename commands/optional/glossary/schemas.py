@@ -1,7 +1,5 @@
 """The read models of the library."""
 
-from __future__ import annotations
-
 from pydantic import AwareDatetime
 
 from bot.domain.schemas import Action, CursorPage, FilterText, Schema

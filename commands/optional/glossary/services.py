@@ -1,7 +1,5 @@
 """Adding, editing and removing glossary entries."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from bot.errors import CommandError, invalid_argument_error

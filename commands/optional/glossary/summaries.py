@@ -1,7 +1,5 @@
 """The glossary in the help, on the group's page and in the welcome message."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from bot.blocks import Button, Footnote, Paragraph

@@ -1,7 +1,5 @@
 """Rendering of the glossary and the library."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Event kinds, limits and the reminder schedule of liaison requests."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The customiser of the form that sends a request."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The commands that send, answer and show liaison requests."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.blocks import Button, ButtonRow, ListItem, StatusLine, Tone

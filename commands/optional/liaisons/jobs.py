@@ -1,7 +1,5 @@
 """Scheduled work for liaison requests."""
 
-from __future__ import annotations
-
 from commands.common.context import Context
 from commands.optional.liaisons.services import transitions
 from storage.optional.liaisons import LiaisonEventKind, LiaisonSide, LiaisonStatus

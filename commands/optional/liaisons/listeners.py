@@ -1,7 +1,5 @@
 """Reactions to a member who leaves or is erased, and to a group that closes."""
 
-from __future__ import annotations
-
 from bot.framework.events import GroupClosing, MemberLeft, ParticipantErasing
 from bot.i18n import Text
 from bot.rendering.formatter import format_plain_text

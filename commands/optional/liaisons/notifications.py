@@ -1,7 +1,5 @@
 """Inbox items, email updates and channel cards about liaison requests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Guards for acting on a liaison request, and limits on sending one. Each raises `CommandError`."""
 
-from __future__ import annotations
-
 from bot.blocks import Button
 from bot.dates.units import WEEK
 from bot.domain.members import Role

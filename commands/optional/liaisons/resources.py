@@ -1,7 +1,5 @@
 """The queries that serve liaison requests to pages and to the API."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.blocks import ButtonStyle

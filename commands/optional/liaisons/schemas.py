@@ -1,9 +1,8 @@
 """The read models of liaison requests."""
 
-from __future__ import annotations
+from typing import override
 
 from pydantic import AwareDatetime
-from typing_extensions import override
 
 from bot.domain.schemas import Action, CsvCell, CursorPage, FeedEntry, Filters, Listable, Schema
 from storage.optional.liaisons import LiaisonEventKind, LiaisonStatus

@@ -1,7 +1,5 @@
 """Finding liaison requests and their recipients, and deciding what a viewer may see of a request."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """Liaison requests on the pinned card, on the group's page and in reports."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from bot.domain.schemas import OverviewEntry, OverviewSection

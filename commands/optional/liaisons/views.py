@@ -3,8 +3,6 @@
 Every group reads the same sentences, with its own short ids and the names that it may see.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

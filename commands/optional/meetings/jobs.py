@@ -1,7 +1,5 @@
 """Scheduled work for meetings."""
 
-from __future__ import annotations
-
 from bot.domain.members import GroupStatus
 from commands.common.context import Context
 from commands.optional.meetings import notifications

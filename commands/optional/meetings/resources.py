@@ -1,7 +1,5 @@
 """The queries that serve meetings to pages and to the API."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial
 from typing import Final

@@ -1,7 +1,5 @@
 """Meetings in calendars, digests and the pinned card."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 from functools import partial

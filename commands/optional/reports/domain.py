@@ -3,14 +3,10 @@
 Unlike other dates, periods are resolved into the past: "july" is the most recent July that has begun.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import date, datetime, time
-from typing import Final, NamedTuple
-
-from typing_extensions import override
+from typing import Final, NamedTuple, override
 
 from bot.dates.days import MONTHS_PER_PERIOD, from_month_index, to_month_index
 from bot.dates.recurrence_text import MONTH_NAMES

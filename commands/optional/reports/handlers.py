@@ -1,7 +1,5 @@
 """The command that shows a report in a chat, or as text to copy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

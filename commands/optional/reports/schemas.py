@@ -1,14 +1,11 @@
 """The read models of reports."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 from fractions import Fraction
-from typing import Final
+from typing import Final, override
 
 from pydantic import AwareDatetime
-from typing_extensions import override
 
 from bot.domain.schemas import FilterText, Schema, StakeholderGroupRef, Tabular
 

@@ -1,7 +1,5 @@
 """Links to reports on the pinned card and in the weekly digest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 from typing import Final

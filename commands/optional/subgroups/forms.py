@@ -1,7 +1,5 @@
 """The customiser of the form that applies to a parent group."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Linking a subgroup to a parent group once both agree, and managing its mandate."""
 
-from __future__ import annotations
-
 from bot.blocks import Block, Button, ButtonRow, Heading, Paragraph
 from bot.contracts.interactions import Reply
 from bot.errors import CommandError, require_change

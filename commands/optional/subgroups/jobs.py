@@ -1,7 +1,5 @@
 """Scheduled work for subgroups."""
 
-from __future__ import annotations
-
 from commands.common.context import Context
 from storage.account import planner_jobs
 from storage.digests import pinned_card

@@ -1,7 +1,5 @@
 """Inbox items about links between groups."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Guards and limits for links between groups."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from bot.dates.units import WEEK

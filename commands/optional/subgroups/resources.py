@@ -1,7 +1,5 @@
 """The query that serves related groups to pages and to the API."""
 
-from __future__ import annotations
-
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Query
 from bot.i18n import verbatim_text

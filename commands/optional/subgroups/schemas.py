@@ -1,7 +1,5 @@
 """The read models of related groups."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from pydantic import AwareDatetime

@@ -1,7 +1,5 @@
 """Finding other groups and the links to them. An unrelated private group is treated as if it did not exist."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

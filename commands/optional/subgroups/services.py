@@ -1,7 +1,5 @@
 """Recording and undoing a change to the link between two groups."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final
 

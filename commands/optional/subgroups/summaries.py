@@ -1,7 +1,5 @@
 """Lines about related groups for the pinned card and for reports."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from bot.domain.members import GroupStatus

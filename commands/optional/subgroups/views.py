@@ -1,7 +1,5 @@
 """Rendering of the link between a parent group and a subgroup."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 from functools import partial

@@ -3,8 +3,6 @@
 A stored choice parses to itself, so a button can carry it as its payload without ambiguity.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

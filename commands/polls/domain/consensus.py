@@ -4,8 +4,6 @@ They are Convenor's own. Published rules keep their meaning of silence, and thei
 `views.consensus` has the words.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 from typing import Final

@@ -5,8 +5,6 @@ section 3.6, rough consensus in RFC 2418, section 3.3, and unanimity and dissent
 5.2.1.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 _ADOPTING: Final = ("consensus", "rough consensus", "full consensus", "unanimity", "adopted")

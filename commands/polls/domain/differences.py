@@ -1,12 +1,8 @@
 """Comparing two lists of words or lines with a limited amount of work."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from difflib import Match, SequenceMatcher
-from typing import Final
-
-from typing_extensions import override
+from typing import Final, override
 
 MAX_COMPARISONS: Final = 500_000
 """Enough for dozens of changes to the longest proposal in ordinary prose."""

@@ -16,19 +16,15 @@ Whether a number of a secret ballot is withheld depends only on the rules and th
 depended on the votes, the withholding itself would give them away.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Final, TypeVar
+from typing import Final
 
 from bot.domain.polls.poll_rules import MIN_VOTES_FOR_SECRET_RESULT, PollRules
 from bot.domain.polls.results import PollResult, ResultRow
 from bot.domain.polls.thresholds import ThresholdBase
 from bot.domain.polls.verdict import ResultReason
-
-KeyT = TypeVar("KeyT")
 
 MIN_VOTES_FOR_ANONYMITY: Final = 5
 """The fewest people whose figures are published on their own."""
@@ -150,7 +146,7 @@ def disclose_turnout_to_public(rows: Sequence[ResultRow]) -> tuple[ResultRow, ..
 # Small groups
 
 
-def list_small_groups(sizes: Mapping[KeyT, int]) -> list[KeyT]:
+def list_small_groups[KeyT](sizes: Mapping[KeyT, int]) -> list[KeyT]:
     """List the groups that are too small to be shown on their own, smallest first.
 
     If they are too small even together, the next group joins them. They could otherwise be derived from the total.

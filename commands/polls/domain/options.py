@@ -4,8 +4,6 @@ A voter can type an option's label, its letter or its number. Case, accents and 
 ignored. An option key such as `#2` always refers to the option with that number.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Iterable, Sequence

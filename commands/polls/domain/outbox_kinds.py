@@ -1,7 +1,5 @@
 """The kinds of messages and jobs that polls queue."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from storage.engine.scheduled_jobs import JobType

@@ -1,7 +1,5 @@
 """What became of a poll. `selectors.outcome` is the only source of these values."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.blocks import Block, Quote, StatusLine, Tone, to_blocks

@@ -3,8 +3,6 @@
 Working time excludes weekends and holidays. The weekend days are those of the time zone's country.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date, datetime, time, timedelta
 from itertools import takewhile

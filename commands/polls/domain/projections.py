@@ -3,8 +3,6 @@
 It depends only on what members can see: turnout, objections and who can be reached. Hidden responses count as agreeing.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Sequence
 

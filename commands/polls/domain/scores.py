@@ -1,7 +1,5 @@
 """Rated ballots, which give each option a score or an availability."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import Final

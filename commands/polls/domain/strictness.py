@@ -1,7 +1,5 @@
 """Comparison of a poll's rules with its charter. A poll may be stricter than the charter, but never weaker."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from operator import gt, lt, ne
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """A time poll closes before its first time, so that it never chooses one that has passed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, timedelta
 

@@ -3,8 +3,6 @@
 Night is from 22:00 to 07:00 in each respondent's time zone. It is reported in aggregate, never by person.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence

@@ -1,7 +1,5 @@
 """The versions of a poll's wording, which are derived from its edits, and their differences word by word."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A vote, the ballot paper on which it is cast, and the receipt that says what it did."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

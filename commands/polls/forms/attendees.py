@@ -1,7 +1,5 @@
 """The field for those present, in the forms of records and of meetings."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from typing import Final

@@ -1,7 +1,5 @@
 """The field in which a proposer chooses one of the charter's kinds of decision."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The types of poll that menus and forms offer, and what each means under a group's rules."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Final
 

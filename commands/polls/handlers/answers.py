@@ -1,7 +1,5 @@
 """The commands `/ask` and `/answer`."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import Reply
 from bot.domain.polls.methods import ANSWER, VotingMethod
 from bot.errors import FieldError, FormRequired

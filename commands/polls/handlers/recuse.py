@@ -1,7 +1,5 @@
 """The command `/poll recuse`."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import Reply, RequestSource
 from bot.errors import invalid_argument_error
 from bot.framework.router import CommandRouter

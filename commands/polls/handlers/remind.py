@@ -1,7 +1,5 @@
 """The command `/poll remind`."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from commands.common.context import Context

@@ -1,7 +1,5 @@
 """The effect of a new channel on polls."""
 
-from __future__ import annotations
-
 from bot.framework.events import ChannelAdded
 from commands.common.context import Context
 from commands.polls.selectors.finding import MAX_OPEN_POLLS

@@ -6,8 +6,6 @@ counts, because a channel's moderator could otherwise remove votes.
 Whoever is sent away by others shrinks no voter roll, and keeps their vote in polls that can decide something.
 """
 
-from __future__ import annotations
-
 from fractions import Fraction
 from typing import Final
 

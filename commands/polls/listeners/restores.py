@@ -1,7 +1,5 @@
 """The effect of a restored backup on polls."""
 
-from __future__ import annotations
-
 from bot.framework.events import DatabaseRestored
 from commands.common.context import Context
 from commands.polls.services.editing.lost_votes import resume_poll

@@ -1,7 +1,5 @@
 """The effect of a group's holidays and time zone on its polls."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from bot.dates.series import find_break

@@ -1,7 +1,5 @@
 """A poll's card and its other channel messages. They are rendered when sent, so they are never stale."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.blocks import Paragraph, Quote, Tone

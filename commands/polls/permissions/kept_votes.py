@@ -1,7 +1,5 @@
 """What is left to a voter who was removed or shut out: the poll's text, a ballot without a reason, and the result."""
 
-from __future__ import annotations
-
 from bot.errors import permission_denied_error
 from bot.framework.payloads import ENTITY_KEY_PREFIX
 from bot.i18n import Text

@@ -1,7 +1,5 @@
 """Who may open a poll that can lead to a decision. Any member can open the others."""
 
-from __future__ import annotations
-
 from bot.domain.members import Role
 from bot.domain.polls.methods import VotingMethod
 from bot.errors import CommandError, ErrorCode, FieldError

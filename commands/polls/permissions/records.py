@@ -1,7 +1,5 @@
 """Who may say that a record is wrong to list them."""
 
-from __future__ import annotations
-
 from bot.errors import CommandError
 from bot.framework.feature import passes_guard
 from bot.i18n import Text

@@ -1,7 +1,5 @@
 """The queries that serve polls to pages and to the API."""
 
-from __future__ import annotations
-
 from bot.domain.schemas import Filters
 from bot.framework.resources import Mutation, Query
 from commands.polls.commands.answers import AnswerQuestion, DeleteAnswer

@@ -1,7 +1,5 @@
 """What a question adds to the read model of its poll."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The read models of the times that scheduling polls have chosen."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The list of polls."""
 
-from __future__ import annotations
-
 from bot.blocks import ButtonStyle
 from bot.domain.schemas import PAGE_SIZE, CursorPage, SinglePage
 from bot.framework.calls import button_for

@@ -1,7 +1,5 @@
 """What a record adds to the read model of its poll."""
 
-from __future__ import annotations
-
 from bot.framework.permissions import make_button_filter
 from bot.framework.resources import make_action
 from bot.rendering.phrases import join_sentences

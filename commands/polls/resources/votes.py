@@ -1,13 +1,10 @@
 """Ballot papers and individual votes. The API takes the same typed ballots that it returns."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
-from typing import Annotated, ClassVar, assert_never
+from typing import Annotated, ClassVar, assert_never, override
 
 from pydantic import Field
-from typing_extensions import override
 
 from bot.blocks import Button
 from bot.domain.polls.choices import format_option_key

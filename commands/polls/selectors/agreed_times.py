@@ -1,7 +1,5 @@
 """The time that a scheduling poll selected, who chose it, and when the members hear of it."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Final
 

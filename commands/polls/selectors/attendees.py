@@ -1,7 +1,5 @@
 """Whom a list of those present means. Where that is in doubt, its form opens."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from datetime import date, datetime, time, timedelta
 from typing import Final

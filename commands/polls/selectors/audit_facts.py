@@ -3,8 +3,6 @@
 The result of a secret poll contains only what may be published.
 """
 
-from __future__ import annotations
-
 from bot.domain import audit_chain
 from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.extra_texts import get_extra_texts

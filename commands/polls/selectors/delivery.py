@@ -1,7 +1,5 @@
 """Who will hear of a poll and when, and what became of the notifications that were sent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Finding and suggesting polls."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import islice

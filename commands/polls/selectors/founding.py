@@ -1,7 +1,5 @@
 """The end of a group's founding, until which its coordinator sets the rules and newcomers vote in open polls."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from datetime import datetime
 

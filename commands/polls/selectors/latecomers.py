@@ -1,7 +1,5 @@
 """What somebody who is not on a proposal's roll is offered instead of a ballot."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.blocks import Button

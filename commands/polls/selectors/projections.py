@@ -1,7 +1,5 @@
 """What an open consensus poll or record will come to, worked out by the count that will close it."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final
 

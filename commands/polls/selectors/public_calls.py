@@ -1,7 +1,5 @@
 """Finding the public page of a call."""
 
-from __future__ import annotations
-
 from bot.domain.members import GroupProfile
 from bot.ports.web import WebServices
 from storage.polls.polls import Poll

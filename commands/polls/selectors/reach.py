@@ -1,7 +1,5 @@
 """Who has been heard in a poll, and whom its notifications have missed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import field, replace

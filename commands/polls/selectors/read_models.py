@@ -1,7 +1,5 @@
 """The read models of a poll's summary, outcome and votes, which the pages of other features show too."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import Literal

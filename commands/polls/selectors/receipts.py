@@ -1,7 +1,5 @@
 """What whoever opens a poll is told, besides what its card says."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from bot.blocks import Button

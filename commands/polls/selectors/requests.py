@@ -1,7 +1,5 @@
 """Which polls ask the caller for a vote, and what a reader is told about each."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial

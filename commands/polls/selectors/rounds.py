@@ -1,7 +1,5 @@
 """Which rounds of a recurring poll a change reaches."""
 
-from __future__ import annotations
-
 from bot.framework.series import Occurrence, PartReach, Reach
 from bot.i18n import ShortDay, Text
 from commands.common.context import Context

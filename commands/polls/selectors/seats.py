@@ -1,7 +1,5 @@
 """What a delegate may do with their organisation's ballot, in a poll that counts seats."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Who was ticked when a list of those present was shown, so that saving it changes only what its user changed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from typing import Final
 

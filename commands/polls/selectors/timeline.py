@@ -1,7 +1,5 @@
 """The timeline of a poll's discussion, which its page, `/poll show` and the API share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import datetime
 from itertools import islice

@@ -1,7 +1,5 @@
 """The working days by which a poll's deadline is set and extended."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from itertools import islice
 from typing import Final

@@ -1,7 +1,5 @@
 """The jobs that depend on a poll's deadline."""
 
-from __future__ import annotations
-
 from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME
 from commands.common.context import Context
 from commands.polls.domain.details import has_automatic_reminder

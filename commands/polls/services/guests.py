@@ -1,7 +1,5 @@
 """Guests: outsiders who take part through a public page. They have a participant number but no permissions."""
 
-from __future__ import annotations
-
 from bot.domain.members import JoinMethod
 from bot.errors import permission_denied_error
 from bot.i18n import Text

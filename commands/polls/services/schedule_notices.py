@@ -1,7 +1,5 @@
 """Telling members without a channel of a scheduled vote. The others see its card."""
 
-from __future__ import annotations
-
 from bot.i18n import ShortDateTime, Text
 from bot.ids import PersonId
 from bot.rendering.reply_json import serialize_text

@@ -1,7 +1,5 @@
 """Changing the dates of a recurring poll. Only its scheduled round moves: one that has opened keeps its deadline."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 
 from bot.dates.series import DayRange, Series

@@ -1,7 +1,5 @@
 """The events that polls contribute to calendar feeds, digests and overviews."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime

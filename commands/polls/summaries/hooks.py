@@ -1,7 +1,5 @@
 """Where each summary of polls appears."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from bot.framework import hooks

@@ -1,7 +1,5 @@
 """The polls that publishing a group carries over."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from functools import partial

@@ -12,8 +12,6 @@ It is defined in I. D. Hill, B. A. Wichmann and D. R. Woodall, "Algorithm 123" (
     "Title"
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The input to a count: the options, and the ranked ballots."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from bot.errors import CommandError, ErrorCode

@@ -5,8 +5,6 @@ share that rank. An option with more than half of the continuing votes is electe
 the fewest votes is excluded and its ballots are transferred.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fractions import Fraction
 

@@ -1,7 +1,5 @@
 """The counting function of each tally method."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from bot.domain.polls.poll_rules import TallyMethod

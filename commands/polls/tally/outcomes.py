@@ -1,7 +1,5 @@
 """The output of a count: its rounds, its winners, and the options that remain tied."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import StrEnum
 from fractions import Fraction

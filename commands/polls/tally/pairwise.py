@@ -3,8 +3,6 @@
 Unranked options rank equal last (Debian Constitution, section A.5.1). This has decided real elections.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from commands.polls.tally.elections import PreferenceProfile

@@ -1,7 +1,5 @@
 """Rendering of the rounds of a count."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from decimal import Decimal
 from itertools import combinations

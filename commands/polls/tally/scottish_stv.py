@@ -12,8 +12,6 @@ A ballot becomes non-transferable where it ranks two continuing options equally.
 several first preferences.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fractions import Fraction
 from typing import Final

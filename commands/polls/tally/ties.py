@@ -5,8 +5,6 @@ Elections Order 2007, rules 49 and 51). Failing that, every way of breaking the 
 options that win in all of them are elected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto

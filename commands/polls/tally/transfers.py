@@ -1,7 +1,5 @@
 """State and helpers shared by the transferable vote methods: instant run-off and Scottish STV."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, field
 

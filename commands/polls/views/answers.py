@@ -1,7 +1,5 @@
 """Questions that are answered in words. An answer is the reason on a ballot."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

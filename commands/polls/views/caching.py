@@ -2,14 +2,10 @@
 
 from collections.abc import Callable
 from functools import lru_cache
-from typing import TypeVar, TypeVarTuple
-
-from typing_extensions import override
+from typing import override
 
 from storage.polls.polls import Poll
 
-Args = TypeVarTuple("Args")
-View = TypeVar("View")
 _COLUMN_NAMES = tuple(Poll.model_fields)
 
 
@@ -31,7 +27,7 @@ class _PollKey:
         return isinstance(other, _PollKey) and self.values == other.values
 
 
-def cache_by_poll(render: Callable[[Poll, *Args], View]) -> Callable[[Poll, *Args], View]:
+def cache_by_poll[*Args, View](render: Callable[[Poll, *Args], View]) -> Callable[[Poll, *Args], View]:
     """Cache an immutable view that depends only on a poll's own columns and on further, hashable arguments."""
 
     def render_key(key: _PollKey, args: tuple[*Args]) -> View:

@@ -1,7 +1,5 @@
 """The chosen time of a scheduling poll: its card, its notification and its calendar event."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 from typing import Final

@@ -1,7 +1,5 @@
 """Replies to the member who closes, cancels or reopens a poll. The message to the group is in `announcement`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Views of recusals, and of other notes on the voter roll."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, FieldList, Paragraph

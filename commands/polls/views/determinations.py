@@ -1,7 +1,5 @@
 """The wording of an outcome that a person determined: its consensus level, its author and any appeal."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, join_and, verbatim_text

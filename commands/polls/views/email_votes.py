@@ -1,7 +1,5 @@
 """The choices and buttons that an email offers to a voter."""
 
-from __future__ import annotations
-
 from bot.blocks import Button
 from bot.domain.polls.choices import names_option, parse_option_key
 from bot.i18n import LazyText, Text

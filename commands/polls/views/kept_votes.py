@@ -1,7 +1,5 @@
 """Telling a coordinator of the votes that removed members keep, and showing those members a result."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

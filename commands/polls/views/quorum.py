@@ -1,7 +1,5 @@
 """Detailed descriptions of a quorum, and of how abstentions count."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from fractions import Fraction
 

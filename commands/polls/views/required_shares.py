@@ -1,7 +1,5 @@
 """The sentences with which a result names the shares of votes that it needed."""
 
-from __future__ import annotations
-
 from bot.domain.polls.poll_rules import PollRules
 from bot.domain.polls.results import PollResult
 from bot.domain.polls.thresholds import MAJORITY, Threshold, ThresholdBase

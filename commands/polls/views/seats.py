@@ -1,7 +1,5 @@
 """What delegates are told about their organisation's ballot. No text gives a colleague's choice."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """A poll's turnout in words: the one total that every view shows, and the details' row for each stakeholder group."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

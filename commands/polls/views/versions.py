@@ -1,7 +1,5 @@
 """Differences between versions, an earlier version, and the buttons that confirm a vote."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The text, buttons and menus with which people vote, on a card, in an inbox or in a reply."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

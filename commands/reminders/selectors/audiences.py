@@ -1,7 +1,5 @@
 """Finding and suggesting the audiences of reminders."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 

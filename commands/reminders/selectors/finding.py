@@ -1,7 +1,5 @@
 """Finding and suggesting reminders."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.contracts.form_fields import Suggestion

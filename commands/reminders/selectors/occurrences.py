@@ -1,7 +1,5 @@
 """The next dates of a repeating reminder, and which of them a change reaches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime

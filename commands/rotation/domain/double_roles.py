@@ -1,7 +1,5 @@
 """Who has two roles at once. The order allows that, so they and the coordinators are told."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from datetime import datetime

@@ -1,13 +1,9 @@
 """Interpretation of a new rotation's role name, schedule and starting hour."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import datetime, time
-from typing import Final
-
-from typing_extensions import override
+from typing import Final, override
 
 from bot.dates.predicates import split_series_phrase
 from bot.dates.recurrence import Recurrence, parse_recurrence

@@ -1,7 +1,5 @@
 """Who has which duty at one moment. Turns change in place, so replanning compares two rosters to see what is new."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple

@@ -1,12 +1,8 @@
 """The dates of a rotation's turns, and how existing turns follow a change of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date, datetime, time, timedelta
-from typing import NamedTuple
-
-from typing_extensions import override
+from typing import NamedTuple, override
 
 from bot.dates.series import Breaks, DayRange, Series, merge_breaks
 from bot.dates.timezones import get_timezone, local_to_utc

@@ -1,7 +1,5 @@
 """Ending a rotation."""
 
-from __future__ import annotations
-
 from bot.blocks import ButtonRow, StatusLine, Tone
 from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter

@@ -1,7 +1,5 @@
 """Showing who holds the next turns, and explaining the order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Accepting and declining a turn, as its holder, its backup or a volunteer."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from bot.domain.delivery_log import Speed

@@ -1,7 +1,5 @@
 """Bringing the dates of stored turns in line with the clock and the rotation's schedule."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 

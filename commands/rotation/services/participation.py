@@ -1,7 +1,5 @@
 """Changes in who takes turns: a coordinator's choice of holder, and opt-outs."""
 
-from __future__ import annotations
-
 from bot.domain.audit_chain import AuditValue
 from bot.errors import CommandError
 from bot.framework.params import PersonRef

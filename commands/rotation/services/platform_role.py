@@ -1,7 +1,5 @@
 """Passing a Discord role or Slack user group, such as `@facilitator`, to the holder of each turn."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Final
 

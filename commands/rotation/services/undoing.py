@@ -1,7 +1,5 @@
 """What Undo needs from the rotations, besides their saved rows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial

@@ -1,7 +1,5 @@
 """The warnings that somebody has two roles at once."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The names, short lines and buttons of rotations and turns, which messages and pages share."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime

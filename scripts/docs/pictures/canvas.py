@@ -1,7 +1,5 @@
 """An SVG canvas for drawing Slack's messages and forms."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Generator of a screenshot of a poll card, which SimCord renders from the components that are sent to Discord."""
 
-from __future__ import annotations
-
 import asyncio
 from base64 import b64decode
 from collections.abc import AsyncIterator

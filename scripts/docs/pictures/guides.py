@@ -3,8 +3,6 @@
 A picture whose name ends in "-form" shows its task before the last step. Any other shows the result.
 """
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 from tempfile import TemporaryDirectory

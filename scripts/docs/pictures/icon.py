@@ -1,7 +1,5 @@
 """Generator of the icon that operators upload to Slack and Discord, which accept no SVG."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 from tempfile import TemporaryDirectory

@@ -3,8 +3,6 @@
 After a task, a picture named "reply-…" shows the reply to its command in the demo, and "card-…" the card that it posts.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """The simulation and the sample poll from which pictures of chat messages are drawn."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager

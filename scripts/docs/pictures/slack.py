@@ -1,7 +1,5 @@
 """Generator of SVG pictures of messages and a modal, drawn from the blocks that are sent to Slack."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Iterator, Sequence

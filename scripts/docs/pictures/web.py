@@ -1,7 +1,5 @@
 """Generator of screenshots of the web pages, in light and dark mode."""
 
-from __future__ import annotations
-
 import asyncio
 from base64 import b64decode
 from email.message import EmailMessage

@@ -74,7 +74,7 @@ class AgendaItem(Model, table=True):
         """Whether it is "Any other business"."""
         return not self.is_hidden and not self.title and self.text_seq is None
 
-    def make_redacted_copy(self) -> "AgendaItem":
+    def make_redacted_copy(self) -> AgendaItem:
         """Return an unsaved copy that has only its place in the meeting, for a reader who may not see it."""
         return AgendaItem(
             id=self.id,

@@ -1,7 +1,5 @@
 """Clock correction from the Date header of Slack and Discord responses."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The `convenor demo` command: its script, duration and output."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from pathlib import Path
 

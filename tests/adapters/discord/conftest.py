@@ -1,7 +1,5 @@
 """Fixtures that run the bot against a fake Discord server."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.adapters.discord.harness import DiscordHarness

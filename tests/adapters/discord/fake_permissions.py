@@ -3,8 +3,6 @@
 The bit values are written out, so that they are independent of the adapter's.
 """
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from adapters.discord.bot_permissions import INVITE_PERMISSION_BITS

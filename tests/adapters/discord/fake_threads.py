@@ -1,7 +1,5 @@
 """Thread state of the fake Discord server: created, archived, locked and deleted threads."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

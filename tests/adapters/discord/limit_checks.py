@@ -1,7 +1,5 @@
 """Checks of rendered content against Discord's documented limits, fast enough to run in every scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import lru_cache

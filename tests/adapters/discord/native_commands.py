@@ -1,7 +1,5 @@
 """The manifest of all built-in commands, and their definitions as Discord stores them."""
 
-from __future__ import annotations
-
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache

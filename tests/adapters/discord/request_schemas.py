@@ -5,8 +5,6 @@ specification omits some, so the tests validate every request here too. Each val
 error messages.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache

@@ -1,7 +1,5 @@
 """Tests of mentions, direct messages and reminders about messages."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

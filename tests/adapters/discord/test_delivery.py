@@ -1,7 +1,5 @@
 """Tests of delivery on the fake server: restarts, broken connections, refusals and forums."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests that the examples in the help can be typed as Discord shows them."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of posting, editing and finding messages, including failed and uncertain deliveries."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Tests that malformed or unknown interactions get an ephemeral response and cause no crash."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of the application commands that are registered with Discord."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

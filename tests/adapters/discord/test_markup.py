@@ -1,7 +1,5 @@
 """Tests that user input is shown literally, and never formats text, masks a link or pings."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

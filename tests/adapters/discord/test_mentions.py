@@ -1,7 +1,5 @@
 """Tests of command mentions, pasted command lines and the resolution of mentions to names."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests that messages still appear without optional permissions, and that coordinators learn which are missing."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 from typing import Any

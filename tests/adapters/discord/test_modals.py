@@ -1,7 +1,5 @@
 """Tests of modal rendering and submission, including content that exceeds Discord's limits."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The plain message that alerts people, before it is edited into a card."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

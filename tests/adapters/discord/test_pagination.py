@@ -1,7 +1,5 @@
 """Tests of long replies, which are paginated and recomputed for each page."""
 
-from __future__ import annotations
-
 import pytest
 
 from adapters.discord.command_mentions import NO_COMMAND_MENTIONS

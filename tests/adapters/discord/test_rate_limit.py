@@ -1,7 +1,5 @@
 """Tests that rate limits are respected and delay only the affected requests."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from typing import Any

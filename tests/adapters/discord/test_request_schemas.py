@@ -1,7 +1,5 @@
 """Tests that request validation rejects each recorded violation of Discord's limits."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

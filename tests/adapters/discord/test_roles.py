@@ -1,7 +1,5 @@
 """Tests of membership by guild role, with and without the Server Members intent."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

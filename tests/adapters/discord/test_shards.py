@@ -1,7 +1,5 @@
 """Tests of sharding. One gateway connection serves up to 2,500 guilds."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests of long messages, whose first page is in the channel and whose other pages are in a thread."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Tests of one bot on Discord and Slack, with a member who uses both."""
 
-from __future__ import annotations
-
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.rate_limit import RateLimiter
 from adapters.slack.workspaces import WorkspaceRegistry

@@ -1,7 +1,5 @@
 """Readers of Discord's messages, and the users of the fake server, who can also send forged interactions."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

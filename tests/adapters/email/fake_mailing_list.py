@@ -1,7 +1,5 @@
 """A fake mailing list that archives each post and forwards it to Convenor."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass, field
 from email import message_from_bytes

@@ -1,7 +1,5 @@
 """What members and invitees are emailed when a poll's time becomes a meeting. It begins on Thursday 3 December."""
 
-from __future__ import annotations
-
 import re
 from email.message import EmailMessage
 

@@ -1,7 +1,5 @@
 """The subjects, answer buttons and layout of emails."""
 
-from __future__ import annotations
-
 import re
 from email.message import EmailMessage
 from typing import Literal

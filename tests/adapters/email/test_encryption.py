@@ -1,7 +1,5 @@
 """A password leaves the machine only with encryption, to a server with a trusted certificate."""
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 from imaplib import IMAP4

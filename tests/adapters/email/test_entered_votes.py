@@ -1,7 +1,5 @@
 """A member learns which vote was entered for them, and by whom, whatever becomes of the poll."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import Actor

@@ -4,8 +4,6 @@ An attacker with a list's public archive and all addresses cannot vote or speak 
 email gives only limited access.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from email.message import EmailMessage
 from pathlib import Path

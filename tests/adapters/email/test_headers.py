@@ -1,7 +1,5 @@
 """Nobody's text can add a header to an email."""
 
-from __future__ import annotations
-
 from email import message_from_bytes
 from email.headerregistry import Address
 from email.message import EmailMessage

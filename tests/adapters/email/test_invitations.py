@@ -1,7 +1,5 @@
 """Email invitations, from importing a member list to the first vote."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """Mailing lists as group channels."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList

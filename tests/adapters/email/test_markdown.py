@@ -1,7 +1,5 @@
 """A poll's background looks the same in an email as on its page."""
 
-from __future__ import annotations
-
 import pytest
 
 from adapters.common.html.markdown import render_markdown

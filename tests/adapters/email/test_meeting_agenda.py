@@ -1,7 +1,5 @@
 """A call's agenda in emails. The scenarios begin on Thursday 3 December 2026."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.scenarios.invitations import KAJA, send_invitations

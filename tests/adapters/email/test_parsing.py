@@ -1,7 +1,5 @@
 """Parsing of replies from common email clients, and of emails crafted to exhaust the parser."""
 
-from __future__ import annotations
-
 from contextlib import aclosing
 from email.message import EmailMessage
 

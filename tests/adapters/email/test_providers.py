@@ -1,7 +1,5 @@
 """What real email providers do: they limit connections, check the greeting, replace ids and have outages."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Members without a channel hear of a scheduled vote, with the dates that hold."""
 
-from __future__ import annotations
-
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.site import Site, get_email_text
 

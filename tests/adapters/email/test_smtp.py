@@ -1,7 +1,5 @@
 """The form of emails on the wire, and whose problem a refusal is."""
 
-from __future__ import annotations
-
 from email import message_from_bytes
 from email.header import decode_header, make_header
 

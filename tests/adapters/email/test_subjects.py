@@ -1,7 +1,5 @@
 """An email says at a glance what it is about."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 from email.message import EmailMessage

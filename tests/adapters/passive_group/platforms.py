@@ -1,7 +1,5 @@
 """A group on simulated Slack, Discord and mail servers, and the new messages that these servers accept."""
 
-from __future__ import annotations
-
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
@@ -9,9 +7,9 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from email.message import EmailMessage
 from itertools import groupby
+from typing import override
 
 import discord
-from typing_extensions import override
 
 from adapters.common.links.claims import PageClaims
 from bot.addresses import AccountRef, ChannelRef

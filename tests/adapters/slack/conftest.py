@@ -1,7 +1,5 @@
 """Fixtures for a fake Slack server and for the bot, either in-process or as a subprocess."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 from collections.abc import AsyncIterator

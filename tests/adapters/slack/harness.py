@@ -1,7 +1,5 @@
 """An in-process Slack adapter with a real engine and database, connected to the fake server."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass

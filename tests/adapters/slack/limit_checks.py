@@ -1,7 +1,5 @@
 """Assertions for Slack's documented limits, fast enough to run on every message of every scenario."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import lru_cache

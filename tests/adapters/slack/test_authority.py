@@ -1,7 +1,5 @@
 """Tests that the bot uses its permissions in Slack only for people who have them too."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for confirmations, undo, command menus and command aliases in Slack."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.adapters.slack.fake_server import FakeSlack

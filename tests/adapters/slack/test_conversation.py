@@ -1,7 +1,5 @@
 """Tests of the greeting, mentions, reminders about messages and partners' hints."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,9 +1,8 @@
 """Tests that a Slack user is one member with one vote, whichever workspace a payload names."""
 
-from __future__ import annotations
+from typing import override
 
 import pytest
-from typing_extensions import override
 
 from adapters.slack.directory import UserDirectory
 from adapters.slack.member_sync import SlackMemberSource

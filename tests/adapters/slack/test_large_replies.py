@@ -1,7 +1,5 @@
 """Replies, views and errors that exceed a frame of Socket Mode. The fake server enforces that limit."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import AsyncIterator
 from dataclasses import replace

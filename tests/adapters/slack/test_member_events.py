@@ -1,7 +1,5 @@
 """Tests for Slack events about channel membership, user groups and changed ids."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests that a member whom Slack's direct messages do not reach is mentioned."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from bot.system import VirtualClock

@@ -1,7 +1,5 @@
 """Tests of commands that are typed in the app's Messages tab."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.adapters.slack.fake_server import FakeSlack, Json

@@ -1,7 +1,5 @@
 """Tests for modal validation, shortcuts, the Home tab and fallbacks when Slack rejects a reply."""
 
-from __future__ import annotations
-
 import logging
 import re
 

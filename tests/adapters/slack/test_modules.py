@@ -1,7 +1,5 @@
 """Switching modules on in Slack."""
 
-from __future__ import annotations
-
 from tests.adapters.slack.fake_server import FakeSlack
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import add_slack_user

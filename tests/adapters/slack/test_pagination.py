@@ -1,7 +1,5 @@
 """Tests for long posts that continue in a thread, paginated replies and posts in threads."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import replace
 from datetime import timedelta

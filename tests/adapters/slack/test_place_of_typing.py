@@ -1,7 +1,5 @@
 """Commands that are typed to a colleague, or in a channel without a group."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.adapters.slack.harness import SlackRig

@@ -1,7 +1,5 @@
 """Tests that failures of Slack, the database or the network neither block users nor lose data."""
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 import time

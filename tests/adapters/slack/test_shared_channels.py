@@ -1,16 +1,14 @@
 """Tests that a shared channel has one group, and that a user is the same member from either workspace."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
+from typing import override
 
 import pytest
 from slack_bolt.async_app import AsyncBoltRequest
 from slack_bolt.authorization.async_authorize import AsyncInstallationStoreAuthorize
 from slack_sdk.oauth.installation_store import Bot, FileInstallationStore
-from typing_extensions import override
 
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.rate_limit import RateLimiter

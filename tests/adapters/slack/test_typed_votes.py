@@ -1,7 +1,5 @@
 """Tests of typed votes that have to wait for a question, although no draft may hold their choice."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.adapters.slack.fake_server import FakeSlack, Json

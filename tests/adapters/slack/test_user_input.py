@@ -1,7 +1,5 @@
 """Tests for normalising input from Slack clients, and for replies when a request cannot be served."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

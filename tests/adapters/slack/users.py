@@ -1,7 +1,5 @@
 """Simulated Slack users who send commands, click buttons and submit modals over either transport."""
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import json

@@ -1,7 +1,5 @@
 """Fixtures for the tests of web pages."""
 
-from __future__ import annotations
-
 import pytest
 
 from adapters.common.links.group_creation import make_create_first_group_url

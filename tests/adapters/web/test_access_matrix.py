@@ -1,7 +1,5 @@
 """The status that each kind of caller gets from each kind of route, as pinned in access_matrix.txt."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from yarl import URL

@@ -1,7 +1,5 @@
 """The pages of action items, from the read models to the flash message."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """Written answers on their page, in the API and in public."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

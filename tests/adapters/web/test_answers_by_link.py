@@ -1,7 +1,5 @@
 """Each kind of request is answered from its email, without a session, and all but everyday answers have a receipt."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """What a poll's pages show of rankings, and of the rules that are voted on."""
 
-from __future__ import annotations
-
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.scenarios.web_sessions import submit_command
 from tests.support.web.site import Site

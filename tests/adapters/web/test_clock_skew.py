@@ -1,7 +1,5 @@
 """Clock correction from the Date header of HTTP responses."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from email.utils import format_datetime
 

@@ -1,7 +1,5 @@
 """Public comments on proposals from people without an account."""
 
-from __future__ import annotations
-
 import re
 
 from tests.support.scenarios.groups import publish_group

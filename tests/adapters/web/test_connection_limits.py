@@ -1,7 +1,5 @@
 """The server stays available when clients are idle or slow. test_reverse_proxy.py has the timeout for headers."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import sys

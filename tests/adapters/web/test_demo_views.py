@@ -1,7 +1,5 @@
 """The layout of the bot's messages in the demo's chat."""
 
-from __future__ import annotations
-
 from adapters.web.demo.views import ChatRow, arrange_chat_rows
 from bot.blocks import Button, ButtonRow, Paragraph
 from bot.i18n import Text

@@ -1,7 +1,5 @@
 """The digest's page, its archive, and the email that leads to it."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

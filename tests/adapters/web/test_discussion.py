@@ -1,7 +1,5 @@
 """The discussion on a poll's page, in its files and by email."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """A late email reply never applies to a text that was edited in the meantime."""
 
-from __future__ import annotations
-
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
 from tests.support.scenarios.web_members import create_web_group

@@ -1,7 +1,5 @@
 """Elections by email and on the web, in a group without a chat platform."""
 
-from __future__ import annotations
-
 import json
 import re
 

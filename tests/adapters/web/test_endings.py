@@ -1,7 +1,5 @@
 """How every writing command ends in a browser: with a toast on a real page, or in a sheet."""
 
-from __future__ import annotations
-
 import re
 import socket
 from pathlib import Path

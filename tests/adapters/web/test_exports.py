@@ -1,7 +1,5 @@
 """The CSV files of a group's lists."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,9 +1,7 @@
 """The calculations behind the charts, tables and sections of pages."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -17,10 +15,8 @@ from commands.optional.reports.schemas import ActivityShares, Balance
 from commands.reminders.schemas import ReminderSchedule, ScheduledReminder
 from commands.rotation.schemas import Rotation, TurnShare
 
-S = TypeVar("S", bound=Schema)
 
-
-def make_partial(schema: type[S], **fields: Any) -> S:
+def make_partial[S: Schema](schema: type[S], **fields: Any) -> S:
     """Make a schema with only the fields that a calculation reads."""
     return cast(S, schema.model_construct(**fields))
 

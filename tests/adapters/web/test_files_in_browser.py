@@ -1,7 +1,5 @@
 """Choosing a roster's file, and downloading one's data and the audit log, on a small phone."""
 
-from __future__ import annotations
-
 import json
 
 from playwright.async_api import expect

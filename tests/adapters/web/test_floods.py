@@ -1,7 +1,5 @@
 """Request limits: one client cannot block others, and no member is refused because of their network."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import AsyncIterator

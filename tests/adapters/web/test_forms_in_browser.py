@@ -1,7 +1,5 @@
 """The generated forms in a real browser, by keyboard, with and without JavaScript."""
 
-from __future__ import annotations
-
 from playwright.async_api import expect
 
 from tests.support.web.browser import Browser

@@ -1,7 +1,5 @@
 """The glossary and API tokens on the web."""
 
-from __future__ import annotations
-
 import re
 
 from tests.support.scenarios.invitations import KAJA, send_invitations

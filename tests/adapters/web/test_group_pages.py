@@ -1,7 +1,5 @@
 """The overview, members, rotation, settings, inbox and account pages."""
 
-from __future__ import annotations
-
 import pytest
 from sqlalchemy import Engine, event
 

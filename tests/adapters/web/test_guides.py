@@ -1,7 +1,5 @@
 """The guides that Convenor serves under /help."""
 
-from __future__ import annotations
-
 import re
 from urllib.parse import urldefrag, urljoin
 

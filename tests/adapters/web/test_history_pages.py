@@ -1,7 +1,5 @@
 """The pages of decisions, meetings, reports and the audit log, with their files and feeds."""
 
-from __future__ import annotations
-
 import json
 import re
 

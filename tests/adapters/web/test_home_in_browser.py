@@ -1,7 +1,5 @@
 """The number of clicks that common tasks take on a phone. Typing is not counted."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A member who has only email goes from her invitation to the result, and no button stops her at signing in."""
 
-from __future__ import annotations
-
 from email.message import EmailMessage
 
 import pytest

@@ -1,7 +1,5 @@
 """What members do most often, in a real browser without JavaScript. The demo's tour is in test_demo.py."""
 
-from __future__ import annotations
-
 from playwright.async_api import expect
 
 from tests.support.scenarios.web_members import add_web_member, create_web_group

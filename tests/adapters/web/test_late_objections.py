@@ -1,7 +1,5 @@
 """A proposal's page offers **Object** to somebody who came too late for a ballot."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

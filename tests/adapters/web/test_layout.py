@@ -1,7 +1,5 @@
 """What the shared templates leave to Python: the places of actions and blocks, and the lengths of bars."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime
 

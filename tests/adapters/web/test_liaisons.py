@@ -1,7 +1,5 @@
 """A liaison request that passes between a parent group, its subgroup and an email-only group."""
 
-from __future__ import annotations
-
 import re
 from email.message import EmailMessage
 

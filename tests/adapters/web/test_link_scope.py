@@ -1,7 +1,5 @@
 """A coordinator's notification is forwarded to somebody who forges requests with it."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.framework.payloads import decode_payload, encode_payload

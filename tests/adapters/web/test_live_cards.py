@@ -1,7 +1,5 @@
 """A live card is fetched without its page, and only when it has changed."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import Actor

@@ -1,7 +1,5 @@
 """Long texts are stored whole, or come back whole with an error."""
 
-from __future__ import annotations
-
 from playwright.async_api import expect
 
 from bot.contracts.interactions import Form

@@ -1,7 +1,5 @@
 """A meeting's title and link may be too long for a button's payload. Pages prefill them all the same."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

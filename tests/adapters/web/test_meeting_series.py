@@ -1,7 +1,5 @@
 """A series' coming dates on its page, in the API and in the calendar file, which another library reads."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import vobject

@@ -1,7 +1,5 @@
 """Member imports: column detection, and a preview before anything is saved."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

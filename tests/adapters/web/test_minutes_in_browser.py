@@ -1,7 +1,5 @@
 """Editing and writing up a meeting in a real browser."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """What pages say needs a member: on the overview, after a vote, and after a submission that was not saved."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import World

@@ -1,7 +1,5 @@
 """Non-voting members on the pages of polls and of members."""
 
-from __future__ import annotations
-
 import pytest
 
 from storage.polls import voter_rolls

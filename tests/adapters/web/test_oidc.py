@@ -1,7 +1,5 @@
 """Sign-in with OpenID Connect, against oidc-provider-mock on loopback."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path

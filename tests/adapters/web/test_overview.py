@@ -1,7 +1,5 @@
 """The checklist and the New menu of a group's overview."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group

@@ -1,7 +1,5 @@
 """Personal links in a real browser: history, cross-site requests, referrers and accessibility."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, suppress

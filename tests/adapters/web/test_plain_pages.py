@@ -1,7 +1,5 @@
 """The quick poll's page and form, joining an objection, whom to chase, and ticking off action items."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

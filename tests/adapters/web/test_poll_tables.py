@@ -1,7 +1,5 @@
 """The CSV file of a poll whose answers are not totals of votes."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.web.site import fetch_response_as

@@ -1,7 +1,5 @@
 """The pages of polls: every method's ballot, results, objections, and what each viewer may see."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

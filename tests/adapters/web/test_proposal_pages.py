@@ -1,7 +1,5 @@
 """A proposal's page puts what needs its reader first, and stays within its budget of words and controls."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

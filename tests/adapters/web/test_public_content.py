@@ -1,7 +1,5 @@
 """Visitors read only what is declared public. `public_content.play` declares every text that a command accepts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace

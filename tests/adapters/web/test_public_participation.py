@@ -1,7 +1,5 @@
 """Comments and signatures from the public, including abusive ones."""
 
-from __future__ import annotations
-
 import pytest
 import sqlalchemy as sa
 from sqlmodel import col

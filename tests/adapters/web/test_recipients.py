@@ -1,7 +1,5 @@
 """Webhooks and mailing lists pause when the member who added them leaves a private group."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.scenarios.groups import create_group

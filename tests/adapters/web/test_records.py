@@ -1,7 +1,5 @@
 """Recording a decision in the browser and through the API, and disputing it from an email."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.scenarios.web_members import add_web_member, create_web_group

@@ -1,7 +1,5 @@
 """What the site refuses to visitors, expired pages and links from a coordinator."""
 
-from __future__ import annotations
-
 from adapters.common.links.group_creation import make_create_first_group_url
 from storage.members import memberships
 from storage.session import UnitOfWork

@@ -1,7 +1,5 @@
 """The pages of related groups and webhooks, and the sidebar's entry for liaison requests."""
 
-from __future__ import annotations
-
 from tests.support.scenarios.liaisons import LIAISON_REQUEST_LINE, TEAM, approve_subgroup
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site

@@ -1,7 +1,5 @@
 """The page of reminders."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """The form that repeats a poll, as a browser submits it."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

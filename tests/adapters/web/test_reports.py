@@ -1,7 +1,5 @@
 """Reports and dispositions of comments, as seen by the public."""
 
-from __future__ import annotations
-
 import re
 
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group

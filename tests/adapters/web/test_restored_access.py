@@ -1,7 +1,5 @@
 """Restoring a backup does not revive tokens, links, sessions or recipients that were revoked after it."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from pathlib import Path
 

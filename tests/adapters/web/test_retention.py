@@ -1,7 +1,5 @@
 """Retention (CONVENOR_FORGET): people who have long been in no group are warned and then erased."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Signing in returns to the page that was asked for, and never to another site."""
 
-from __future__ import annotations
-
 import re
 from urllib.parse import urlencode
 

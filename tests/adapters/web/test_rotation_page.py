@@ -1,7 +1,5 @@
 """Editing, pausing and handing over on the page of a rotation."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """The rules picker, its confirmation and its Undo button submit the values that they show."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import UserLocale

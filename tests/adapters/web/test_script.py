@@ -1,7 +1,5 @@
 """Dialogs, toasts and live cards in a real browser, and what happens when something goes wrong."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """One search through a group's records, on its page and in chat."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

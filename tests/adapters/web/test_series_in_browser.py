@@ -1,7 +1,5 @@
 """Changing a repeating reminder in a real browser, from another time zone than the group's."""
 
-from __future__ import annotations
-
 from playwright.async_api import expect
 from sqlmodel import select
 

@@ -1,7 +1,5 @@
 """The limits of each kind of session, tested against insiders who try to act as another member."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

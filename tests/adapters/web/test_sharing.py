@@ -1,7 +1,5 @@
 """The library, offers of help and dot voting, on the web and through the API."""
 
-from __future__ import annotations
-
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.web_members import add_web_member, create_web_group
 from tests.support.web.api_client import create_api_client

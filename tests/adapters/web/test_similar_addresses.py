@@ -1,7 +1,5 @@
 """An address that only resembles a member's belongs to someone else."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.addresses import normalize_email

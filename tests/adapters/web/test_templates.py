@@ -1,7 +1,5 @@
 """Rules for all templates, and the shared filters and macros."""
 
-from __future__ import annotations
-
 from xml.etree import ElementTree as ET
 
 import pytest

@@ -1,7 +1,5 @@
 """Public pages fit on a phone in Russian, which has the longest texts, and in Arabic, which is right-to-left."""
 
-from __future__ import annotations
-
 import pytest
 
 from adapters.web.services.pages import PublicPages

@@ -1,7 +1,5 @@
 """Pages explain unavailable actions, and forms leave out ineligible members."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.scenarios.web_members import create_web_group

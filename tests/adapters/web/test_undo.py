@@ -1,7 +1,5 @@
 """**Undo** in the browser, where it can remove the page that it is pressed on, or follow the loss of that page."""
 
-from __future__ import annotations
-
 from tests.support.scenarios.web_members import create_web_group
 from tests.support.web.page_crawl import sign_in_as
 from tests.support.web.site import Site

@@ -1,7 +1,5 @@
 """A crawl of everything that a public group exposes, checking that nothing private leaks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 

@@ -1,7 +1,5 @@
 """The rules of treaty bodies on the web and in the API."""
 
-from __future__ import annotations
-
 from tests.support.scenarios.elections import OPEN_ELECTION_LINE
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import list_audit_facts, send_batch

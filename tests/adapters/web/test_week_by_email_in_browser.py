@@ -1,7 +1,5 @@
 """A coordinator without a chat does a week's work from her emails, on a phone that is not signed in."""
 
-from __future__ import annotations
-
 from playwright.async_api import Page
 
 from tests.support.scenarios.emailed_links import add_coordinator_without_chat, wait_for_link

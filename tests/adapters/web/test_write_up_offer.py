@@ -1,7 +1,5 @@
 """The ways from Overview and from an emailed digest to a call's write-up."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """Delivery of operator alerts to a webhook."""
 
-from __future__ import annotations
-
 import pytest
 from aiohttp import web
 

@@ -1,7 +1,5 @@
 """Webhook delivery to a loopback receiver: events, signatures, retries and SSRF protection."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Where a coordinator may not send webhooks."""
 
-from __future__ import annotations
-
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.refusals import assert_refused
 from tests.support.web.site import Site

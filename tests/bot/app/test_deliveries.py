@@ -1,7 +1,5 @@
 """`convenor deliveries`."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The `convenor export` command, which writes a group's calendar as an iCalendar file."""
 
-from __future__ import annotations
-
 import shutil
 from datetime import UTC, datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Huge, endless and deep files are refused with their limit, by a process with little memory and time."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

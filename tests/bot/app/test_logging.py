@@ -1,7 +1,5 @@
 """Log lines, their formats and their rate limit."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import json

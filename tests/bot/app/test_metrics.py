@@ -1,7 +1,5 @@
 """Prometheus metrics, and the example alert rules that use them."""
 
-from __future__ import annotations
-
 import re
 
 import httpx

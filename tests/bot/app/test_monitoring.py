@@ -1,7 +1,5 @@
 """Operator alerts."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """The work that is done before a server starts, and the cache that it fills."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import jinja2

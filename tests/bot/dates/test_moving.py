@@ -1,7 +1,5 @@
 """A series follows one of its dates to another day and hour."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

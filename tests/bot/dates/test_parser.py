@@ -5,7 +5,6 @@ from collections.abc import Callable
 from contextvars import copy_context
 from datetime import UTC, datetime, timedelta, timezone
 from pathlib import Path
-from typing import TypeVar
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -28,8 +27,6 @@ from bot.i18n.catalog import load_city_names
 from bot.i18n.input_words import set_input_languages, use_input_languages
 from scripts.score_dates import read_corpus, score_corpus
 from tests.support.samples.strategies import CHARACTERS
-
-T = TypeVar("T")
 
 TABLES = sorted(Path(__file__).parent.glob("dates*.tsv"))
 BERLIN = "Europe/Berlin"
@@ -661,7 +658,7 @@ def test_timezones_are_found_by_name(name: str, zone: str | None) -> None:
         assert local_to_utc(datetime(2026, 12, 1), zone).tzinfo is UTC  # noqa: DTZ001 - a naive local time
 
 
-def call_in_language(language: str, function: Callable[[str], T], phrase: str) -> T:
+def call_in_language[T](language: str, function: Callable[[str], T], phrase: str) -> T:
     def call() -> T:
         set_input_languages(language)
         return function(phrase)

@@ -3,8 +3,6 @@
 An earlier export or hash exposes a forgery, even if all of its hashes were recomputed.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The time of the daily notification, in the recipient's time zone and on their working days."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """Confirmations, undo and command menus, tested with the sample feature."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Guarantees that the dispatcher gives every command, tested with the sample feature on both databases."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import re

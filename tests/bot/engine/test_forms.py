@@ -1,7 +1,5 @@
 """Forms, drafts and autocomplete."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime
 

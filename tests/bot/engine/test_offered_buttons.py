@@ -1,7 +1,5 @@
 """Confirmations and errors offer only the buttons that their reader may use."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import replace
 from functools import partial

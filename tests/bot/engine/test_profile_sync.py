@@ -1,7 +1,5 @@
 """What a request in chat stores about its caller. An anonymous act must leave no trace in their profile."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

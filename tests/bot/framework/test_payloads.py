@@ -1,7 +1,5 @@
 """Encoding and decoding of button payloads and addresses."""
 
-from __future__ import annotations
-
 import contextlib
 from string import ascii_lowercase
 

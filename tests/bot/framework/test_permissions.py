@@ -1,7 +1,5 @@
 """The permission of every command, checked for every kind of user."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for translations, plural forms, writing direction and language lookup."""
 
-from __future__ import annotations
-
 import logging
 from datetime import UTC, date, datetime, timedelta
 from pathlib import Path

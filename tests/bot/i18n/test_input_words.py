@@ -1,7 +1,5 @@
 """Tests for keywords in other languages, and for the lazy loading of their vocabularies."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

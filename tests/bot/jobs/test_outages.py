@@ -1,7 +1,5 @@
 """Platform outages: delivery pauses, and no message becomes a dead letter."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

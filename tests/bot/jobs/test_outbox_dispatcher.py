@@ -1,7 +1,5 @@
 """The outbox dispatcher delivers each message once and in order, however the platform fails."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from datetime import timedelta

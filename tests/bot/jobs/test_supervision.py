@@ -1,7 +1,5 @@
 """Tests of the supervision of background tasks."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.jobs.supervision import start_supervised_task

@@ -1,7 +1,5 @@
 """Finding the command that a line names, by its path, its slash name or the entity it refers to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 

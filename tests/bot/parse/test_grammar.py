@@ -1,7 +1,5 @@
 """The properties of the grammar in `bot.parse`, for all real commands in all languages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from html import unescape

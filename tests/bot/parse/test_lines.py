@@ -1,7 +1,5 @@
 """The corpus of typed lines in lines.tsv: each line has its intended effect."""
 
-from __future__ import annotations
-
 import pytest
 
 from scripts.score_lines import CORPUS_PATH, Verdict, read_corpus, score_lines

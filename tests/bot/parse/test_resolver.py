@@ -1,7 +1,5 @@
 """Binding a typed line to a command's parameters: positional and named arguments, lists and errors."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

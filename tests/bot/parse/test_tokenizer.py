@@ -1,7 +1,5 @@
 """Tokenising a typed line: quotes, named arguments and lists."""
 
-from __future__ import annotations
-
 from string import ascii_lowercase
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for formatting messages and their arguments for a recipient."""
 
-from __future__ import annotations
-
 import unicodedata
 from datetime import UTC, datetime, timedelta, timezone
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """Tests that render calendars and parse them again, as a calendar application would."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from email.headerregistry import Address
 from zoneinfo import ZoneInfo

@@ -1,15 +1,13 @@
 """Tests for rendering messages, replies and forms as plain text."""
 
-from __future__ import annotations
-
 import html
 from dataclasses import replace
 from datetime import UTC, datetime
+from typing import override
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from typing_extensions import override
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Table
 from bot.contracts.form_fields import FieldType, FormField, Suggestion

@@ -1,7 +1,5 @@
 """Tests for serialising and restoring stored replies."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta, timezone
 from fractions import Fraction
 from typing import get_args

@@ -1,7 +1,5 @@
 """Tests for one-line labels, which truncate the title and keep the status."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

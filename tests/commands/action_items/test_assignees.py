@@ -1,7 +1,5 @@
 """What assignees hear and when, unassigned action items, and progress notes."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import World

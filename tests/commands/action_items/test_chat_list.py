@@ -1,7 +1,5 @@
 """The list of action items in chat, in which one click completes an item."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

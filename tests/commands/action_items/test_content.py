@@ -1,7 +1,5 @@
 """Each field of `ActionItemContent` reaches every place that shows or copies an action item."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """An owner's time zone shows where they live, so visitors never get it, and an erasure removes it."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 

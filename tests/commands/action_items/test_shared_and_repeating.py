@@ -1,7 +1,5 @@
 """Action items for each of several people, repeating ones, and pasted lists."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

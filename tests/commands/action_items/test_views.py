@@ -1,7 +1,5 @@
 """Action item views, compared with the approved views."""
 
-from __future__ import annotations
-
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view

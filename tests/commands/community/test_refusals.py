@@ -1,7 +1,5 @@
 """Who may act on a group's channels and accounts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.addresses import ChannelRef

@@ -1,7 +1,5 @@
 """A year of digests, across the changes of the clocks."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from tests.commands.digests.test_digests import list_digests, local_to_utc, open_weekly_poll

@@ -1,7 +1,5 @@
 """The coordinators' digest: its schedule, its content, and when it is skipped."""
 
-from __future__ import annotations
-
 from base64 import urlsafe_b64encode
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo

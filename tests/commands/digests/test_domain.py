@@ -1,7 +1,5 @@
 """What a digest counts as news."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """A digest counts whatever the group's inbox asks of its reader, whichever feature it comes from."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """A crowded digest shows the first five rows of each kind in order, and counts the rest."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The weekly digests of members and coordinators, compared with the approved views."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """A time that is added to a poll is unanswered in earlier ballots, and their voters are asked."""
 
-from __future__ import annotations
-
 import pytest
 
 from storage.polls import ballots, participation, polls

@@ -1,7 +1,5 @@
 """A ballot is saved as it was meant, or not at all."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

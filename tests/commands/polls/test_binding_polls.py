@@ -1,7 +1,5 @@
 """A binding poll that cannot be carried out never fails silently."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.new_groups import activate_group
 

@@ -1,7 +1,5 @@
 """The content of poll cards and of the pinned card."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

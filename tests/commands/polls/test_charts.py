@@ -1,7 +1,5 @@
 """The rule and the chart on a poll's card."""
 
-from __future__ import annotations
-
 import pytest
 
 from adapters.slack.pagination import render_post_pages

@@ -1,7 +1,5 @@
 """Consensus polls: whose silence agrees, what an edit does to it, and what can follow an objection."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import Form

@@ -1,7 +1,5 @@
 """Who can move a deadline, how far, and who hears of it."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Poll detail views: open and closed polls, voters, votes, the text for minutes, and management."""
 
-from __future__ import annotations
-
 import pytest
 from syrupy.assertion import SnapshotAssertion
 

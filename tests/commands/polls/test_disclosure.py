@@ -1,7 +1,5 @@
 """What members, outsiders and visitors read of a poll's counts. `test_secrecy_attacks.py` compares whole groups."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """Cases that differ in one circumstance, and so must get different answers."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import Actor, World

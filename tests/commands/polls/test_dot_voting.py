@@ -1,7 +1,5 @@
 """Dot voting: a score poll in which each voter has a budget."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import Reply

@@ -1,7 +1,5 @@
 """Drafts, the preview of an amendment, and keeping a vote."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import Form
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group

@@ -1,7 +1,5 @@
 """An edit that voids votes leaves time to vote again, or is refused."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from bot.contracts.interactions import Form

@@ -1,7 +1,5 @@
 """The full form for a new poll, which is the same on every platform that can refresh a form."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

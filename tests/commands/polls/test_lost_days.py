@@ -1,7 +1,5 @@
 """Days that members could not use do not count: a holiday that is entered late, and email that is refused."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 
 import pytest

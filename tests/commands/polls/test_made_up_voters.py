@@ -1,7 +1,5 @@
 """Members whom a coordinator has made up hide nobody's secret vote from that coordinator."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, create_group
 

@@ -1,7 +1,5 @@
 """A poll says its news once and briefly, never offers a vote without its text, and exposes nobody."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """Each voting method end to end: what passes, and what a single vote changes."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.database.database_dump import dump_database

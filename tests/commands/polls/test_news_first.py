@@ -1,7 +1,5 @@
 """Results name who did not agree, and messages and pages give their news first and once."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """What a member who may not propose can post, and the settings that are refused because they have no effect."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

@@ -3,8 +3,6 @@
 To cover a new view that shows outcomes, add a line to `list_outcome_views`.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterable, Mapping
 from datetime import timedelta
 from itertools import count

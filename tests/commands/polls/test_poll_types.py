@@ -1,7 +1,5 @@
 """The ways into a vote or a consensus poll: their spellings, and their entries in the **New** menu."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import World

@@ -1,7 +1,5 @@
 """The poll life cycle: opening, voting, closing and results. See `test_views.py` for the cards."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import timedelta
 

@@ -4,8 +4,6 @@ Each proposal is opened twice, and both copies are treated alike, except that a 
 where the first agrees. Their cards must always match. When the history stops, the first must end as its card said.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The ballot paper, the vote, the totals and the count that pages and the API get for each method."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from fractions import Fraction
 

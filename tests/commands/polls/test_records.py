@@ -1,7 +1,5 @@
 """Records of what a group has already agreed. Each scenario begins on Tuesday 1 December 2026."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Recurring polls. Each round is scheduled when the previous one opens."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

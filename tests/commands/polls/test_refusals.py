@@ -1,7 +1,5 @@
 """Who may vote in a poll or change it."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

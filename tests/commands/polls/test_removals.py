@@ -1,7 +1,5 @@
 """Removal takes no vote away. It ends everything else, and every vote that begins later."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

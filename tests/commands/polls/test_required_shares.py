@@ -1,7 +1,5 @@
 """A result names the shares that it needed, wherever it is shown."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.chat.notation import render_notation

@@ -1,7 +1,5 @@
 """Receipts and details repeat nothing, and leave out nothing that their reader needs."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

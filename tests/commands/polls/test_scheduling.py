@@ -1,7 +1,5 @@
 """Scheduling polls with spans, choosing their time, and moving a poll that has not opened."""
 
-from __future__ import annotations
-
 import pytest
 from sqlmodel import select
 

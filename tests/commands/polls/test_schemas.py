@@ -1,7 +1,5 @@
 """The figures that pages derive from the read models of polls."""
 
-from __future__ import annotations
-
 import pytest
 
 from commands.polls.schemas import ChoiceTotal, Count, GroupResult, Result, Round, RoundEntry, Side

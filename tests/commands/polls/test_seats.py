@@ -1,7 +1,5 @@
 """An organisation has one ballot, which any of its delegates casts, and everything counts seats."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

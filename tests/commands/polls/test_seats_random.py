@@ -3,8 +3,6 @@
 One organisation never decides a vote alone unless it is the only one, and a vote of all seats meets any share.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from random import Random  # noqa: TID251 - with a seed
 

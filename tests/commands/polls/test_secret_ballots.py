@@ -1,7 +1,5 @@
 """Ballot secrecy, checked against the raw tables before and after a poll closes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Text versions: a vote counts only for the text that the voter read, whatever is edited afterwards."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.domain.polls.edits import PollEdit

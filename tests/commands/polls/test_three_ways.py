@@ -1,7 +1,5 @@
 """Under every preset, a vote, a consensus poll and a record each end as their card promised."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """A tie has no winner, and the poll can be repeated."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import Form

@@ -1,7 +1,5 @@
 """Poll cards and results, compared with the approved views."""
 
-from __future__ import annotations
-
 import pytest
 from syrupy.assertion import SnapshotAssertion
 

@@ -1,7 +1,5 @@
 """Who sees what of a poll outside its details: lists, the inbox, names and languages."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

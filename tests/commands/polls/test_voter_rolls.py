@@ -1,7 +1,5 @@
 """Who can vote and for whom: founding, late joiners, first choices of a stakeholder group, and who is missing."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.domain.members import GroupStatus

@@ -1,7 +1,5 @@
 """Vote confirmations, and the ballot forms for approval, ranked, scored and availability polls."""
 
-from __future__ import annotations
-
 from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form

@@ -1,7 +1,5 @@
 """A recusal can be withdrawn while its poll is open."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.database.verification import assert_verified

@@ -1,7 +1,5 @@
 """Editing, completing and snoozing reminders. The clock starts on Tuesday 1 December, at 09:00."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

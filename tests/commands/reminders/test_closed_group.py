@@ -1,7 +1,5 @@
 """Personal reminders outlive their group, and their owner stays in control of them."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import World

@@ -1,7 +1,5 @@
 """A year of recurring reminders, across the changes of the clocks."""
 
-from __future__ import annotations
-
 from tests.commands.reminders.test_reminders import add_three_members
 from tests.support.harness import World
 

@@ -1,7 +1,5 @@
 """A reminder arrives when it was promised, and the delivery log says why if it does not."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 
 import pytest

@@ -1,7 +1,5 @@
 """When a repeating reminder is due after a snooze, a completion or a change of time zone."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """Reminders for other members, and reminders that follow their author's time zone."""
 
-from __future__ import annotations
-
 import pytest
 
 from commands.reminders.permissions import MAX_UPCOMING_FOR_OTHERS

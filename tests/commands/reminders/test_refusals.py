@@ -1,7 +1,5 @@
 """Who may set and change reminders for others."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

@@ -1,7 +1,5 @@
 """Reminders: one-off and recurring, personal and for the group, missed, snoozed and cancelled."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """A short absence does not cost a long turn."""
 
-from __future__ import annotations
-
 import pytest
 
 from storage.rotation import turns

@@ -1,7 +1,5 @@
 """Turns across daylight saving changes and restarts. Long-term fairness is tested in `test_rules.py`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from datetime import UTC, datetime
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The rotation order stays fair when members are absent, join, leave or decline."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta

@@ -1,7 +1,5 @@
 """Who is told of two roles at once, and how two equal lists are moved apart."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.ids import ParticipantNumber

@@ -1,7 +1,5 @@
 """Editing a rotation while it runs: its schedule, breaks and participants."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

@@ -1,7 +1,5 @@
 """Holidays, stand-ins and members who are left out."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """Who can take a turn: absences, opting out, leaving and joining, and several rotations at once."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 from itertools import pairwise

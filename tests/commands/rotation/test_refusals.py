@@ -1,7 +1,5 @@
 """Who may swap turns."""
 
-from __future__ import annotations
-
 from bot.errors import ErrorCode
 from tests.support.harness import World
 from tests.support.scenarios.refusals import assert_refused

@@ -1,7 +1,5 @@
 """Rotations: starting one, accepting, declining, swapping and assigning turns, and ending it."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 

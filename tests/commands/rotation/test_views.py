@@ -1,7 +1,5 @@
 """Rotation views, compared with the approved views."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from syrupy.assertion import SnapshotAssertion

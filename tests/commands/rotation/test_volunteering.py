@@ -1,7 +1,5 @@
 """Volunteering for the next turn, and taking it back."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections import Counter

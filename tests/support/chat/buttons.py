@@ -1,7 +1,5 @@
 """The buttons that a message offers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from bot.blocks import Block, Button, ButtonRow, Select

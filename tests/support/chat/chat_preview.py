@@ -4,8 +4,6 @@ Sizes and colours follow the vendors' apps. The preview is used to measure the h
 inspect them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Roles on the fake Discord server."""
 
-from __future__ import annotations
-
 from tests.adapters.discord import payloads
 from tests.adapters.discord.harness import DiscordHarness
 

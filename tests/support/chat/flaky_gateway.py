@@ -1,14 +1,11 @@
 """A gateway with scripted failures, for tests of the outbox dispatcher."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from datetime import datetime
-
-from typing_extensions import override
+from typing import override
 
 from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef

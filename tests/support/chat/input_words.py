@@ -1,7 +1,5 @@
 """The English words that `typed.toml` may translate, because a declaration or the code looks for them."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -16,14 +16,10 @@ In a form:
     > text                      the submit button
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from datetime import datetime
-from typing import assert_never
-
-from typing_extensions import override
+from typing import assert_never, override
 
 from adapters.common.text_charts import render_chart_lines
 from adapters.discord.modals import render_modal

@@ -1,7 +1,5 @@
 """An application whose only gateway fails on demand."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Parse typed lines with the commands of all features."""
 
-from __future__ import annotations
-
 from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import Request, RequestSource
 from bot.framework.registry import Registry

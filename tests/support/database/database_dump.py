@@ -1,7 +1,5 @@
 """Read every cell of the database, to check what is stored and what is not."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

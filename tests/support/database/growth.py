@@ -5,14 +5,12 @@ operation must cost the same with many groups and old cards as with few, and in 
 one.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import closing, contextmanager
 from datetime import datetime, timedelta
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from adapters.console.simulation import make_console_account
 from adapters.console.users import MAIN_CHANNEL, make_console_channel
@@ -39,7 +37,6 @@ FRIDAY = START + timedelta(days=3)
 MONDAY, WEDNESDAY = FRIDAY + timedelta(days=3), FRIDAY + timedelta(days=5)
 ONE_MINUTE = timedelta(minutes=1)
 StepCounts = dict[str, int]
-R = TypeVar("R")
 
 
 async def measure_by_size(folder: Path) -> tuple[StepCounts, StepCounts]:
@@ -236,7 +233,7 @@ async def _measure_operations(path: Path) -> StepCounts:
         world.simulation.clock.advance_to(FRIDAY)
         steps: StepCounts = {}
 
-        async def record_steps(name: str, warm_up: Awaitable[Any], operation: Awaitable[R]) -> R:
+        async def record_steps[R](name: str, warm_up: Awaitable[Any], operation: Awaitable[R]) -> R:
             """Count an operation's steps, after a similar one has done any one-time work."""
             await warm_up
             start_count = count()

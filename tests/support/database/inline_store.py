@@ -5,16 +5,12 @@ rollbacks are those of the real store. The threads are still exercised by tests 
 every program that a test starts.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable
 from concurrent.futures import Executor
 from functools import partial
-from typing import Any
-
-from typing_extensions import override
+from typing import Any, override
 
 from storage.services.store import Store
 

@@ -1,7 +1,5 @@
 """Build a large installation quickly by duplicating one group's rows in SQL."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, Final
 

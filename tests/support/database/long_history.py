@@ -1,7 +1,5 @@
 """Build an old group quickly by copying one week of activity into earlier weeks."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """A real PgBouncer in transaction mode, in front of a test database. It offers TLS with a certificate of its own."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -8,8 +8,6 @@ of the data world-readable. Its programs are run like Debian's instead; as root,
 directory.
 """
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import json

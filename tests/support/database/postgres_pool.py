@@ -5,17 +5,14 @@ statement again. That costs more than most tests do. Here, closing a connection 
 its prepared statements. Connections remain real psycopg connections throughout.
 """
 
-from __future__ import annotations
-
 import select
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any
+from typing import Any, override
 
 import psycopg
 import pytest
 from psycopg.pq import TransactionStatus
-from typing_extensions import override
 
 from storage.db.database import Database, get_latest_schema_version
 

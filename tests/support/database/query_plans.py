@@ -1,7 +1,5 @@
 """Checks the query plan of each statement that a test runs, so that none scans a growing table."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator

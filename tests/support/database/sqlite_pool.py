@@ -5,8 +5,6 @@ work. Here, closing a connection returns it to the pool, and each test's rows ar
 test begins.
 """
 
-from __future__ import annotations
-
 import shutil
 import sqlite3
 import tempfile

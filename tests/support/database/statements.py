@@ -1,7 +1,5 @@
 """Recording of the SQL statements that the application sends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

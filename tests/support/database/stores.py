@@ -1,7 +1,5 @@
 """Stores without an engine, and groups to write to."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from bot.addresses import ChannelRef

@@ -1,7 +1,5 @@
 """Read the documentation's code blocks and prose, and play its conversations."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

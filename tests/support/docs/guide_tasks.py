@@ -8,8 +8,6 @@ These phrases are steps in the browser, and all other words are ignored:
 - `open "Title"` follows a link.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

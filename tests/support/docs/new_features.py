@@ -1,7 +1,5 @@
 """Let the tests that cover all commands accommodate newly added features without being edited."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ By default the data is saved at exit. After the whole suite that can take longer
 pytest-xdist kills a worker, and `make coverage` would then report only the lines that run on import.
 """
 
-from __future__ import annotations
-
 from coverage import Coverage
 
 

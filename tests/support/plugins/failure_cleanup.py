@@ -4,8 +4,6 @@ A timeout can strike anywhere, and abandon sockets, tasks and coroutines. Each c
 would fail whichever test is running by then.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 import warnings

@@ -1,12 +1,10 @@
 """Fail tests that log unexpected errors."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterator
+from typing import override
 
 import pytest
-from typing_extensions import override
 
 
 class _ErrorCollector(logging.Handler):

@@ -1,7 +1,5 @@
 """Mark the tests that `make test` runs, so that `make ci` does not run them again."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.plugins.postgres import find_backend

@@ -1,7 +1,5 @@
 """Mark the tests that use syrupy's `snapshot` fixture, so that `make approve` can select them."""
 
-from __future__ import annotations
-
 import pytest
 
 

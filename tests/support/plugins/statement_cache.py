@@ -4,16 +4,13 @@ SQLAlchemy caches compiled queries for each engine, so a test with a database of
 time compiling. It does not cache DDL at all, and on SQLite compiling takes longer than creating the tables.
 """
 
-from __future__ import annotations
-
-from typing import Any
+from typing import Any, override
 from weakref import WeakKeyDictionary
 
 from sqlalchemy import Engine, Index, Table
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.schema import CreateIndex, CreateTable
 from sqlalchemy.sql.compiler import DDLCompiler
-from typing_extensions import override
 
 from storage.db.database import Database
 

@@ -5,8 +5,6 @@ A new interpreter takes about four seconds to load the program, so children come
 Tests of the start itself, such as the order of imports or the locale, need `subprocess`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import ctypes
 import fcntl

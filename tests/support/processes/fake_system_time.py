@@ -1,7 +1,5 @@
 """A system time that tests can set."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 from bot.system import SystemClock

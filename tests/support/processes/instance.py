@@ -1,7 +1,5 @@
 """An instance of `convenor run` as a separate process, which a test can kill and start again."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, suppress

@@ -1,7 +1,5 @@
 """Run the `convenor` program in the test's process or in another, with its own working and home directory."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

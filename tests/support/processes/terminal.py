@@ -1,7 +1,5 @@
 """The program in a real pseudo-terminal."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import termios

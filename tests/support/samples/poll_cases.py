@@ -1,7 +1,5 @@
 """Builders, Hypothesis strategies and a reference count for tests of poll rules."""
 
-from __future__ import annotations
-
 import itertools
 import json
 from collections import Counter

@@ -1,7 +1,5 @@
 """The ballots of published elections."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

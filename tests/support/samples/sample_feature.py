@@ -4,8 +4,6 @@ It has no tables of its own. Cups are counted with short ids (`storage.db.short_
 is written to the audit log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta

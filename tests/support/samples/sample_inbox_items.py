@@ -1,7 +1,5 @@
 """Inbox items for tests of views."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

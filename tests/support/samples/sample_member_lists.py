@@ -1,7 +1,5 @@
 """Member lists as other tools export them, and as platforms report them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from adapters.console.simulation import make_console_account

@@ -1,7 +1,5 @@
 """Builders, Hypothesis strategies and reference implementations for tests of counting rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from fractions import Fraction
 from functools import partial

@@ -1,7 +1,5 @@
 """A public group with something at every resource of the API, and with texts that only some may read."""
 
-from __future__ import annotations
-
 from tests.support.harness import Actor
 from tests.support.scenarios.groups import create_group
 from tests.support.web.site import Site

@@ -1,7 +1,5 @@
 """Backup and restore steps, as an operator performs them."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A group of ten members who vote under a given charter."""
 
-from __future__ import annotations
-
 from tests.support.harness import Actor
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL
 from tests.support.scenarios.poll_group import send_batch

@@ -1,7 +1,5 @@
 """A world with chat and email members, in which platforms can fail and the bot can be stopped."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace

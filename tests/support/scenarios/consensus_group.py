@@ -1,7 +1,5 @@
 """A working group in which a facilitator determines consensus, for tests of decisions."""
 
-from __future__ import annotations
-
 from tests.support.harness import Actor, Expectation, InteractionResult, World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
 from tests.support.scenarios.poll_group import send_batch

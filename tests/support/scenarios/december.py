@@ -1,7 +1,5 @@
 """A group of two in December 2026, for tests of when messages arrive."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

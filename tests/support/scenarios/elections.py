@@ -1,7 +1,5 @@
 """A group that holds an election."""
 
-from __future__ import annotations
-
 import sqlalchemy as sa
 from sqlmodel import col
 

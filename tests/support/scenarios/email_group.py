@@ -1,7 +1,5 @@
 """A group of six members without a chat platform, set up entirely through links and web forms."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from tests.support.scenarios.web_sessions import sign_in

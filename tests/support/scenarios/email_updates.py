@@ -1,7 +1,5 @@
 """Six members without a chat platform who receive updates by email."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from datetime import UTC, datetime

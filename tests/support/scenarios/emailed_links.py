@@ -1,7 +1,5 @@
 """Read the links of emails, and ask of them what their pages do not offer."""
 
-from __future__ import annotations
-
 from email.message import EmailMessage
 
 from bot.framework.payloads import encode_payload

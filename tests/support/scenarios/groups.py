@@ -5,8 +5,6 @@ Example:
     await publish_group(ana)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from adapters.console.simulation import MAIN_CHANNEL

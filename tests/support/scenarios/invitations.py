@@ -1,7 +1,5 @@
 """A group whose members are invited by email."""
 
-from __future__ import annotations
-
 from email.message import EmailMessage
 
 from tests.support.harness import Actor, InteractionResult

@@ -1,7 +1,5 @@
 """A group with more members, and longer names, than a short list can hold."""
 
-from __future__ import annotations
-
 from itertools import islice, product
 
 from bot.contracts.arguments import join_list

@@ -1,7 +1,5 @@
 """A council and its drafting team, which exchange liaison requests."""
 
-from __future__ import annotations
-
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 from tests.support.snapshot import cached_setup

@@ -1,7 +1,5 @@
 """Steps for linking several accounts to one person."""
 
-from __future__ import annotations
-
 import re
 
 from storage.polls import ballots, polls

@@ -1,7 +1,5 @@
 """Add a mailing list to a group."""
 
-from __future__ import annotations
-
 from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.support.harness import Actor
 from tests.support.web.site import get_email_text

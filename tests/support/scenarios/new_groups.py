@@ -1,7 +1,5 @@
 """The end of a group's forming stage, and queries for its memberships and audit log."""
 
-from __future__ import annotations
-
 from adapters.console.simulation import MAIN_CHANNEL, make_console_channel
 from bot.domain.members import GroupStatus, JoinPolicy
 from storage import audit

@@ -1,7 +1,5 @@
 """Groups and steps for scenarios about offices."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from bot.domain.members import Role

@@ -1,7 +1,5 @@
 """A user's pending items, as the inbox and the daily message show them."""
 
-from __future__ import annotations
-
 from bot.blocks import Block
 from storage.session import UnitOfWork
 from tests.support.chat.notation import render_notation

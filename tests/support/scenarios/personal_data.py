@@ -1,7 +1,5 @@
 """A member who leaves personal data everywhere, and a search for that data."""
 
-from __future__ import annotations
-
 import re
 
 import sqlalchemy as sa

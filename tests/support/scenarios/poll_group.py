@@ -1,7 +1,5 @@
 """Common steps and queries for tests of polls."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from datetime import datetime

@@ -3,8 +3,6 @@
 The user-written texts are as hostile and as long as possible, and some are in Arabic.
 """
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.snapshot import cached_setup
 

@@ -1,7 +1,5 @@
 """Reading what a member's page is drawn from."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Add a webhook and a mailing list to a group."""
 
-from __future__ import annotations
-
 from tests.support.harness import Actor
 from tests.support.scenarios.invitations import collect_emails
 from tests.support.web.site import Site, get_email_text

@@ -1,7 +1,5 @@
 """An assertion for tests of permissions."""
 
-from __future__ import annotations
-
 from adapters.console.simulation import MAIN_CHANNEL
 from bot.errors import ErrorCode
 from tests.support.harness import Actor

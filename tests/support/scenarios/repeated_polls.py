@@ -1,7 +1,5 @@
 """Polls with every voting method and setting, and the check that their copies are faithful."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import Any

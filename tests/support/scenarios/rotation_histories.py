@@ -1,7 +1,5 @@
 """Random histories of a group with one to three rotations, recorded step by step. Zed coordinates."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from enum import Enum, auto

@@ -1,7 +1,5 @@
 """A weekly rotation among four stakeholder groups."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime, timedelta
 from itertools import takewhile

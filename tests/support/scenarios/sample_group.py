@@ -1,7 +1,5 @@
 """A group that uses the sample feature."""
 
-from __future__ import annotations
-
 from storage import audit
 from storage.session import UnitOfWork
 from tests.support.harness import World

@@ -1,7 +1,5 @@
 """Two versions of a question, and the number of votes that still count."""
 
-from __future__ import annotations
-
 from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor
 

@@ -1,7 +1,5 @@
 """A group of twelve members, for tests of poll views."""
 
-from __future__ import annotations
-
 from tests.support.harness import Actor
 
 TWELVE_MEMBERS = {

@@ -1,7 +1,5 @@
 """Create a group in the browser."""
 
-from __future__ import annotations
-
 from tests.support.web.site import Site, WebClient
 
 ANA, KAJA = "ana@pano.example", "kaja@pano.example"

@@ -1,7 +1,5 @@
 """A public group with members who take part through personal links."""
 
-from __future__ import annotations
-
 import re
 
 from tests.support.harness import Actor

@@ -1,7 +1,5 @@
 """The weekly call that the guide to meetings follows."""
 
-from __future__ import annotations
-
 from tests.support.scenarios.groups import create_group
 from tests.support.web.journey import Journey
 from tests.support.web.page_crawl import sign_in_as

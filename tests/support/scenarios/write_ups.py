@@ -1,7 +1,5 @@
 """Large inputs for the form that writes up a meeting."""
 
-from __future__ import annotations
-
 from commands.optional.meetings.domain.write_up import MAX_ACTION_ITEMS, MAX_DECISIONS
 from storage.optional.meetings import meetings
 from tests.support.harness import World

@@ -1,7 +1,5 @@
 """A test client for the HTTP API."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

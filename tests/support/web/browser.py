@@ -8,8 +8,6 @@ Example:
             await page.goto(url)
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

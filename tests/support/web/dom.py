@@ -1,11 +1,9 @@
 """Parsed HTML, so that no test depends on how a template is indented or in which order it writes attributes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
+from typing import override
 
 from selectolax.lexbor import LexborHTMLParser, LexborNode
-from typing_extensions import override
 
 _INLINE_TAGS = frozenset({"a", "bdi", "code", "span", "strong", "time"})
 """The elements that continue a word. All others are read with a space on each side."""

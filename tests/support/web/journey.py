@@ -9,8 +9,6 @@ Example:
             await journey.check_page()
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 

@@ -1,11 +1,8 @@
 """oidc-provider-mock on loopback."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from importlib.metadata import version
 from operator import attrgetter
 from typing import Any
 
@@ -28,20 +25,9 @@ def run_oidc_provider(users: Mapping[str, dict[str, object]]) -> Iterator[str]:
 
 
 def _adapt_to_authlib(patch: pytest.MonkeyPatch) -> None:
-    """Supply the server hooks of Authlib 1.10 that oidc-provider-mock lacks.
-
-    Python 3.11 gets version 0.3 of the provider, and later Pythons get version 0.4.
-    """
+    """Supply the server hooks of Authlib 1.10 that oidc-provider-mock lacks."""
     for name in ("data", "redirect_uri"):
         patch.setattr(OAuth2Request, name, property(attrgetter(f"payload.{name}")), raising=False)
     grant: Any = _app.OpenIDCode
     user_info = grant.generate_user_info
     patch.setattr(grant, "generate_user_info", lambda self, user, scope, claims=None: user_info(self, user, scope))
-    if version("oidc-provider-mock").startswith("0.3."):
-        hooks = {
-            "resolve_client_private_key": lambda self, client: self.get_jwt_config(None)["key"],
-            "get_client_algorithm": lambda self, client: self.get_jwt_config(None)["alg"],
-            "get_client_claims": lambda self, client: {"iss": self.get_jwt_config(None)["iss"]},
-        }
-        for name, hook in hooks.items():
-            patch.setattr(grant, name, hook)

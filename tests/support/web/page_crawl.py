@@ -1,7 +1,5 @@
 """Requests for every page of the page table, as any user of the simulated chat."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from http.cookies import SimpleCookie

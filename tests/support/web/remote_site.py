@@ -1,7 +1,5 @@
 """A visitor's view of a server that runs in another process, on the real clock."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Counting the words and controls that a page shows. Text for screen readers is not counted."""
 
-from __future__ import annotations
-
 from playwright.async_api import Page
 
 _COUNT_SCRIPT = r"""(root, isUnscrolled) => {

@@ -1,7 +1,5 @@
 """The web platform on a loopback port, with an HTTP client and an SMTP server that records emails."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
@@ -49,7 +47,6 @@ _FREE_PORTS: list[tuple[int, int]] = []
 """The ports of closed sites. Reusing an address lets the next site restore a snapshot (see site_snapshot.py)."""
 
 
-# No slots: aiosmtpd calls `inspect.getmembers`, which fails for such a dataclass on Python 3.11.2.
 @dataclass
 class FakeMailServer:
     """An aiosmtpd handler that records the emails it receives.

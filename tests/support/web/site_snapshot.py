@@ -4,13 +4,11 @@ State that the web platform holds only in memory, such as rate limits and pages 
 restored. Tests of that state must run their set-up uncached.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Hashable
 from dataclasses import fields, is_dataclass, replace
 from email.message import EmailMessage
 from functools import wraps
-from typing import Any, Concatenate, ParamSpec, TypeVar, cast
+from typing import Any, Concatenate, cast
 
 from yarl import URL
 
@@ -24,12 +22,10 @@ from tests.support.snapshot import (
 )
 from tests.support.web.site import Site, WebClient
 
-P = ParamSpec("P")
-R = TypeVar("R")
-SiteSetup = Callable[Concatenate[Site, P], Awaitable[R]]
+type SiteSetup[**P, R] = Callable[Concatenate[Site, P], Awaitable[R]]
 
 
-def cached_site_setup(setup: SiteSetup[P, R]) -> SiteSetup[P, R]:
+def cached_site_setup[**P, R](setup: SiteSetup[P, R]) -> SiteSetup[P, R]:
     """Decorate a set-up function so that it runs once, and later sites restore a snapshot of its effects.
 
     The snapshot is used only for the same settings and arguments, after the same cached set-ups or none.

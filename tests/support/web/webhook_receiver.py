@@ -1,7 +1,5 @@
 """A webhook endpoint on loopback, and a step that triggers a delivery."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The help command: the overview, commands, built-in terms and groups' glossaries."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The commands `/inbox`, `/new` and `/undo`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph

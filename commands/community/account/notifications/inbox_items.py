@@ -1,7 +1,5 @@
 """Inbox items about undeliverable messages, and about changes that others have made."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The channel post that mentions members whom no private message reaches."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

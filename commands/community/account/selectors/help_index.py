@@ -1,7 +1,5 @@
 """The topics and commands that the help lists for the caller."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

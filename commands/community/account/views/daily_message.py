@@ -1,7 +1,5 @@
 """Rendering of the daily message: what needs an answer, by deadline, and then what is only for information."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 

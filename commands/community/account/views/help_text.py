@@ -1,10 +1,7 @@
 """Rendering of the help pages."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
-from typing import TypeVar
 
 from bot.blocks import Block, Button, ButtonRow, Divider, FieldList, Footnote, Heading, Paragraph, Part
 from bot.contracts.interactions import Reply
@@ -18,7 +15,6 @@ from bot.rendering.phrases import join_lines
 from commands.community.account.commands import ShowHelp, ShowInbox
 from commands.community.account.views.help_topics import HelpRow, HelpTerm
 
-RowT = TypeVar("RowT")
 MAX_ROWS_SHOWN_IN_FULL = 5
 """The longest list that is shown in full."""
 ROWS_SHOWN_WHEN_SHORTENED = 3
@@ -129,7 +125,7 @@ def render_command_help(command: type[Command], modules: frozenset[str]) -> Repl
     return Reply((*blocks, *_render_example(command.example)))
 
 
-def _split_rows(rows: Sequence[RowT]) -> tuple[Sequence[RowT], Sequence[RowT]]:
+def _split_rows[RowT](rows: Sequence[RowT]) -> tuple[Sequence[RowT], Sequence[RowT]]:
     """Split rows into those that are shown in full and those that are only named."""
     count = len(rows) if len(rows) <= MAX_ROWS_SHOWN_IN_FULL else ROWS_SHOWN_WHEN_SHORTENED
     return rows[:count], rows[count:]

@@ -1,7 +1,5 @@
 """The features and built-in terms that `/help` explains."""
 
-from __future__ import annotations
-
 from bot.blocks import Button
 from bot.framework.calls import button_for
 from bot.framework.commands import Command

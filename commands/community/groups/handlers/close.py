@@ -1,7 +1,5 @@
 """Closing a group."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from commands.common.context import Context

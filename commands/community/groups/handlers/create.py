@@ -1,7 +1,5 @@
 """Creating a group, and greeting a channel that has none."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Changing a group's settings, modules, channels and holidays."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.contracts.interactions import Reply, RequestSource

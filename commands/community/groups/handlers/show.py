@@ -1,7 +1,5 @@
 """Showing a group, the list of groups and the menu for coordinators."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.blocks import Block, Button, ButtonRow

@@ -1,7 +1,5 @@
 """Adding and removing a group's channels and mailing lists, and resending what could not be posted in them."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from bot.addresses import ChannelRef

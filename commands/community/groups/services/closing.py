@@ -1,7 +1,5 @@
 """Closing a group."""
 
-from __future__ import annotations
-
 from bot.domain.members import GroupStatus
 from bot.errors import CommandError
 from bot.framework.calls import button_for

@@ -1,7 +1,5 @@
 """Setting and announcing the holidays, during which all of a group's series are paused."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Switching a group's modules on and off."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from bot.errors import CommandError, invalid_argument_error, require_change

@@ -1,7 +1,5 @@
 """The review of the texts that were written in private, and that publishing a group carries over."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator, Sequence
 from dataclasses import fields, replace

@@ -1,7 +1,5 @@
 """Rendering of a group's settings, modules, channels and holidays."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
 from functools import partial

@@ -1,7 +1,5 @@
 """Rendering of a new group, a group's overview, the list of groups, the Manage menu and the greeting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Changes of account ids on a platform. Each person keeps their identity and has one vote."""
 
-from __future__ import annotations
-
 from bot.addresses import AccountRef
 from bot.framework.events import MemberLeft, MembersChanged, PlaceholderMembershipClaimed
 from bot.ids import PersonId

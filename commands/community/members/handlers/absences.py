@@ -1,7 +1,5 @@
 """Recording, changing and ending absences."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Accepting, declining, claiming and resending invitations."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.contracts.interactions import Reply

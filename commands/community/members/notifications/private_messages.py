@@ -1,7 +1,5 @@
 """Emails to invitees, and the notice that an account was linked."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

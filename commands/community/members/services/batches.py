@@ -1,11 +1,9 @@
 """Changing many members in batches, between which other commands run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from bot.addresses import AccountRef
 from bot.blocks import Paragraph
@@ -18,17 +16,13 @@ from commands.common.context import Context
 from commands.common.offices import office_announcements
 from storage.session import UnitOfWork
 
-Item = TypeVar("Item")
-Result = TypeVar("Result")
 LastStep = Callable[[Context], Reply]
-Item_contra = TypeVar("Item_contra", contravariant=True)
-Result_co = TypeVar("Result_co", covariant=True)
 
 
-class SaveBatch(Protocol[Item_contra, Result_co]):
+class SaveBatch[Item, Result](Protocol):
     """The function that `save_in_batches` calls in each transaction."""
 
-    def __call__(self, ctx: Context, batch: Sequence[Item_contra], /, *, is_first: bool) -> Result_co:
+    def __call__(self, ctx: Context, batch: Sequence[Item], /, *, is_first: bool) -> Result:
         """Check and save one batch. The group may have changed since the last one."""
 
 
@@ -40,7 +34,7 @@ def _explain_stop(count: int, reason: LazyText) -> LazyText:
     )
 
 
-async def save_in_batches(
+async def save_in_batches[Item, Result](
     steps: StepRunner[UnitOfWork],
     items: Sequence[Item],
     save: SaveBatch[Item, Result],

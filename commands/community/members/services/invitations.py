@@ -5,8 +5,6 @@ email. Opening the link changes nothing: their first command accepts the invitat
 a secret vote. `commands.common.delivery.invitees` decides what is emailed until then.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 from itertools import groupby

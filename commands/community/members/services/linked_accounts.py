@@ -3,8 +3,6 @@
 Participants keep their identities and numbers in every group, so linking is not written to any audit log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import timedelta
 from functools import partial

@@ -1,7 +1,5 @@
 """Rendering of absences."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 

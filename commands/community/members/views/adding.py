@@ -1,7 +1,5 @@
 """Rendering of added members, and of the preview and errors of an import."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

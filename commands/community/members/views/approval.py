@@ -1,7 +1,5 @@
 """Rendering of requests to join or to change a membership, for coordinators and for the people who ask."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Rendering of sent and claimed invitations, and of the banner on the linked page."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial

@@ -1,7 +1,5 @@
 """Names and sentences that several views of members share."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.domain.members import Role

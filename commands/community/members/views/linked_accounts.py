@@ -1,7 +1,5 @@
 """Rendering of link codes, sign-in links and linked accounts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Rendering of how members are notified, and of what a coordinator can do about those who are not."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Final

@@ -1,7 +1,5 @@
 """Which records match a search, in which order, and which of their words are shown."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from itertools import groupby

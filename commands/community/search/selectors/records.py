@@ -1,7 +1,5 @@
 """Finding the records that match a search, with their states and snippets."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import chain
 from typing import Final

@@ -1,7 +1,5 @@
 """A group's own kinds of decision, which are stored as overrides such as `Late change.quorum=10`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Overrides, with which a group adapts a preset."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """Rendering of a group's kinds of decision."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Labels and value formatters for the settings of a charter."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """The events of a decision's history, and where they leave it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from enum import StrEnum

@@ -6,8 +6,6 @@ come from the GNSO Working Group Guidelines section 3.6, RFC 2418 section 3.3, R
 section 5.2.1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Handlers for challenges and appeals."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.contracts.interactions import Reply

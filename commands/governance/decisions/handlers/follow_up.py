@@ -1,7 +1,5 @@
 """Handlers for what follows a decision: minority views, and superseding it."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import Reply
 from bot.framework.permissions import require_joined
 from bot.framework.router import CommandRouter

@@ -1,7 +1,5 @@
 """Handlers that determine an outcome, and that show and list decisions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The buttons that the caller is offered on a decision."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 

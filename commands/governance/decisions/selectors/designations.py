@@ -1,7 +1,5 @@
 """The outcomes that a poll can be given: listing, suggesting and parsing them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.contracts.form_fields import Suggestion

@@ -1,7 +1,5 @@
 """Finding, searching and suggesting decisions, and converting them for lists."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """A decision's history, which its page, the API, chat, minutes, reports and files all read from here."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final
 

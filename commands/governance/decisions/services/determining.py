@@ -3,8 +3,6 @@
 The poll's rules name the possible designations.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Adding, deleting and restoring minority views."""
 
-from __future__ import annotations
-
 from bot.errors import CommandError, require_change
 from bot.framework.undo import undo_conflict_error
 from bot.frozen import frozen

@@ -1,7 +1,5 @@
 """Superseding a decision by a later one."""
 
-from __future__ import annotations
-
 from bot.errors import invalid_argument_error
 from bot.i18n import Text
 from commands.common.context import Context

@@ -1,7 +1,5 @@
 """The wording of a decision's history."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Final
 

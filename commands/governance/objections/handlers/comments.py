@@ -1,7 +1,5 @@
 """Handlers that reply to, edit, delete and hide comments. `raise_objection` adds them."""
 
-from __future__ import annotations
-
 from bot.contracts.interactions import Reply
 from bot.framework.router import CommandRouter
 from bot.framework.undo import make_undo_buttons

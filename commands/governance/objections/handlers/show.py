@@ -1,7 +1,5 @@
 """Showing objections and comments: individually, in lists and in the details of their poll."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial
 

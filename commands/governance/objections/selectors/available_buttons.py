@@ -1,7 +1,5 @@
 """The buttons that are offered on an objection or comment."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 

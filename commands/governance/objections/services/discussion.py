@@ -1,7 +1,5 @@
 """The members' discussion of a poll: comments with one level of replies, which need no response."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.errors import CommandError, require_change

@@ -1,7 +1,5 @@
 """Hiding comments."""
 
-from __future__ import annotations
-
 from commands.common import moderation
 from commands.common.context import Context
 from commands.governance.objections.domain import Hiding

@@ -1,7 +1,5 @@
 """Limits on public comments."""
 
-from __future__ import annotations
-
 from bot.framework.quotas import DailyQuota, get_quota_day_start, require_remaining_quota
 from bot.i18n import Plural, Text
 from bot.ids import ParticipantNumber

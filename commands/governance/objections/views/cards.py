@@ -1,7 +1,5 @@
 """Buttons, list items and inbox items for objections."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Blocks and inbox items for the members' discussion of a poll."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial
 

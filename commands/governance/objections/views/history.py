@@ -1,7 +1,5 @@
 """The history of an objection or a public comment, in chat, in minutes and in files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, to_blocks

@@ -1,7 +1,5 @@
 """Blocks, replies and inbox items for public comments."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Standing for election, nominating another member, declining and withdrawing."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.errors import CommandError, invalid_argument_error, require_change

@@ -1,7 +1,5 @@
 """The time between an election's result and its winners taking office, which is often none."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Final
 

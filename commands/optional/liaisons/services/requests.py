@@ -1,7 +1,5 @@
 """Sending, claiming, answering, referring, declining and withdrawing liaison requests."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from functools import partial
 

@@ -3,8 +3,6 @@
 Every change passes through here. It is stored once, logged in the audit log of each party, and notified.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Final, TypedDict, Unpack

@@ -1,7 +1,5 @@
 """A series is a rule with exceptions: a meeting's row claims one of its dates, and the other dates are computed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 from hashlib import sha256

@@ -5,8 +5,6 @@ group has spoken least often, then those who asked first. Only a point of order 
 been announced as the next speaker.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from enum import Enum

@@ -1,7 +1,5 @@
 """The details that a meeting takes from its series: title, link and duration."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Final

@@ -1,7 +1,5 @@
 """When a meeting advances automatically, and how many can be planned."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The commands that change agenda items."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.contracts.interactions import Reply

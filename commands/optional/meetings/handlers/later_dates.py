@@ -1,7 +1,5 @@
 """The command that gives a later date of a series its own meeting."""
 
-from __future__ import annotations
-
 from bot.blocks import ButtonRow
 from bot.contracts.interactions import Reply
 from bot.dates.timezones import end_of_day, is_end_of_day, start_of_day

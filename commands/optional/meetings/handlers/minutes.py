@@ -1,7 +1,5 @@
 """The commands that add and strike notes, and approve the minutes."""
 
-from __future__ import annotations
-
 from bot.blocks import ButtonRow
 from bot.contracts.interactions import Reply
 from bot.framework.buttons import render_confirmation

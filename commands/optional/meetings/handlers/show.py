@@ -1,7 +1,5 @@
 """The commands that show a meeting, its agenda or its minutes, or list meetings."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.contracts.interactions import Reply

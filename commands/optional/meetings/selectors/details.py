@@ -1,7 +1,5 @@
 """The details of a meeting as the caller may see them, with their buttons."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

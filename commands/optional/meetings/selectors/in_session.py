@@ -1,7 +1,5 @@
 """Finding the meeting in progress, and loading its current state."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.blocks import Block

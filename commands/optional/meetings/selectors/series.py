@@ -1,7 +1,5 @@
 """The coming dates of a series, and which of them a change reaches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from itertools import islice

@@ -1,7 +1,5 @@
 """Adding, editing and removing agenda items."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """Linking a meeting to the time poll that it answers, so that the poll follows it and books no other."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

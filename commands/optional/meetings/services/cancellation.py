@@ -1,7 +1,5 @@
 """Cancelling a meeting, before or after its time."""
 
-from __future__ import annotations
-
 from bot.errors import CommandError
 from bot.i18n import Text
 from commands.common.context import Context

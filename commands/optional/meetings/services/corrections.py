@@ -4,13 +4,10 @@ A record's list says which of the attendees were there for that decision. An ope
 meeting has lost. Nobody is added to one without an edit, because presence can count as agreement.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
-from typing import TypeVar
 
 from bot.blocks import Part
 from bot.contracts.interactions import Reply
@@ -44,15 +41,13 @@ from storage.polls import agreements, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
-R = TypeVar("R")
-
 
 def get_present_numbers(ctx: Context, meeting: Meeting) -> set[ParticipantNumber]:
     """Return the members and guests on a meeting's list."""
     return {row.participant_number for row in meetings.list_attendance(ctx.tx, meeting.id) if row.arrived_at}
 
 
-def change_attendance(
+def change_attendance[R](
     ctx: Context,
     meeting: Meeting,
     write: Callable[[], R],

@@ -1,7 +1,5 @@
 """Keeping the rows of a series in step with its rule."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Joining and leaving the speaker queue, and giving the floor."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.blocks import Part

@@ -1,7 +1,5 @@
 """Validating a meeting's time and link, and letting members choose among times in a poll."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta

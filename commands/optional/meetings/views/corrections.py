@@ -3,8 +3,6 @@
 A page shows only a receipt's first sentence and its warnings at once, so whatever happens elsewhere is a warning.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final

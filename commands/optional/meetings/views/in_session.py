@@ -1,7 +1,5 @@
 """Rendering of a meeting in progress, for participants and for the chair."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Final

@@ -1,7 +1,5 @@
 """The dates of a series that have no meeting yet, in lists and calendars."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Final

@@ -1,7 +1,5 @@
 """The preview, the receipt and the refusals of a write-up."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from typing import Final

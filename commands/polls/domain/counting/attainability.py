@@ -1,7 +1,5 @@
 """Rules that a roll cannot meet. They prevent a proposal, but must never leave a group without a way to change them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final

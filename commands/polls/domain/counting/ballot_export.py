@@ -1,7 +1,5 @@
 """Export of a closed poll's ballots as a BLT file, with which other programs can repeat the count."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Detection of polls that can close early because the outstanding votes cannot change the result."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

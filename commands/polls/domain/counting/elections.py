@@ -1,7 +1,5 @@
 """Counting of a ranked poll by its tally method."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import takewhile

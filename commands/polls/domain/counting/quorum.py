@@ -5,8 +5,6 @@ result with fewer votes is non-binding. The proposer cannot decide alone, and ne
 quorum.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from fractions import Fraction
 from math import isqrt

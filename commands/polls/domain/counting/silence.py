@@ -1,7 +1,5 @@
 """Who was notified of a poll, and what it means if nobody in a stakeholder group votes or abstains."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Adding up ballots, overall and by stakeholder group, within any cap on the votes of one organisation."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace

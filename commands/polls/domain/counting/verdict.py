@@ -3,8 +3,6 @@
 The storage layer aggregates identical ballots, so 100,000 votes arrive as a few rows. Their order is irrelevant.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Queueing result messages and calendar events. An outcome is announced once, and again only if it changes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 

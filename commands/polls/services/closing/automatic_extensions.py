@@ -1,7 +1,5 @@
 """The automatic extensions for members who could not act or were not heard. The tally plays no part in them."""
 
-from __future__ import annotations
-
 from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.poll_rules import LastCall
 from commands.common.context import Context

@@ -1,7 +1,5 @@
 """Reopening an informal poll that has closed. To reopen a cancelled poll, see `cancelling`."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Final
 

@@ -3,8 +3,6 @@
 The meeting's own list is changed through `meeting_attendance_hook`, whose service also keeps its other records in step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from functools import partial
 

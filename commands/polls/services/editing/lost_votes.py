@@ -1,7 +1,5 @@
 """Continuing a poll after ballots were lost."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Moving a poll that has not opened yet."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 

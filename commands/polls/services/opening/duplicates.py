@@ -1,7 +1,5 @@
 """Refusing a new poll that repeats an open one."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.errors import CommandError, FieldError

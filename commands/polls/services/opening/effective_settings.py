@@ -1,7 +1,5 @@
 """Refusing the settings of a poll that are valid, but would have no effect."""
 
-from __future__ import annotations
-
 from bot.domain.polls.methods import VotingMethod
 from bot.domain.polls.poll_rules import PollRules, RollSize, sum_roll_sizes
 from bot.domain.polls.quorums import Quorum

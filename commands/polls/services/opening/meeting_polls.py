@@ -1,7 +1,5 @@
 """Opening the poll that finds a time for a meeting."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Polls that open later, and their cancellation if they cannot open or nobody responds to their series."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 

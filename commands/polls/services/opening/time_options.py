@@ -1,7 +1,5 @@
 """Parsing the times that an availability poll offers, and those that its voters type."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
@@ -168,7 +166,7 @@ def match_time_options(ctx: Context, options: Sequence[str], raw: str) -> list[i
         if find_time_slot_end(wanted):
             return [number for number, slot in enumerate(options, 1) if slot == wanted]
         since, until = _parse_bounds(ctx, raw, before)
-    except (AmbiguousDateError, DateParseError, _InvalidSpanError):
+    except AmbiguousDateError, DateParseError, _InvalidSpanError:
         return []
     return [
         number

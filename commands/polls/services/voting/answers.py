@@ -1,7 +1,5 @@
 """Deleting a written answer. An answer is posted as a vote, by `casting.submit_vote`."""
 
-from __future__ import annotations
-
 from bot.errors import not_found_error, permission_denied_error
 from bot.i18n import Text
 from bot.ids import ParticipantNumber

@@ -1,7 +1,5 @@
 """Entering a vote that a member gave a facilitator by phone or email."""
 
-from __future__ import annotations
-
 from bot.errors import CommandError, permission_denied_error
 from bot.framework.params import PersonRef
 from bot.i18n import Text

@@ -1,7 +1,5 @@
 """Keeping the caller's vote in step with an objection that they raise or withdraw."""
 
-from __future__ import annotations
-
 from bot.blocks import Button
 from bot.domain.polls.methods import NO, OBJECT
 from commands.common.context import Context

@@ -1,7 +1,5 @@
 """Keeping an organisation to its seats: a delegate's vote replaces a colleague's."""
 
-from __future__ import annotations
-
 from bot.errors import permission_denied_error
 from bot.i18n import Text
 from commands.common.context import Context

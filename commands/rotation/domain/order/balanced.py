@@ -7,8 +7,6 @@ Some members serve only as a last resort, even if they are due. They are left ou
 `planner._choose_next` for every order, and by `choose_within_group` among colleagues.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime

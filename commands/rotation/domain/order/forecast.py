@@ -1,7 +1,5 @@
 """The estimate of a turn that is too far ahead to plan."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

@@ -12,12 +12,10 @@ absence, so it chooses Ben. Ben declines, Cleo stands in, and Cleo then swaps tu
 Until a turn changes hands, all four are the same.
 """
 
-from __future__ import annotations
-
-from collections.abc import Hashable, Iterable
+from collections.abc import Iterable
 from datetime import datetime, timedelta
 from hashlib import sha256
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
@@ -26,8 +24,6 @@ from storage.rotation.rotations import TurnSharingRule
 
 StakeholderKey = int | None
 """The id of a stakeholder group. Members without one are planned as a group of their own."""
-CandidateT = TypeVar("CandidateT", bound=Hashable)
-"""Whatever takes turns: a stakeholder group's key, a region's name or a member's participant number."""
 
 
 @frozen(kw_only=True)

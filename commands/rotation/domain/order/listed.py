@@ -1,12 +1,10 @@
 """The listed order: each round follows a coordinator's list of people or of stakeholder groups."""
 
-from __future__ import annotations
-
-from collections.abc import Callable, Container, Sequence
+from collections.abc import Callable, Container, Hashable, Sequence
 from itertools import chain
 
 from bot.ids import ParticipantNumber
-from commands.rotation.domain.order.inputs import CandidateT, PastTurn, StakeholderKey, get_groups, get_original_holders
+from commands.rotation.domain.order.inputs import PastTurn, StakeholderKey, get_groups, get_original_holders
 from commands.rotation.domain.order.pool import AvailableMembers
 from commands.rotation.domain.order.preferences import avoid_candidates, list_lowest
 from commands.rotation.domain.order.rounds import NEVER, count_turns_in_listed_round
@@ -28,7 +26,7 @@ def choose_group(vacancy: Vacancy, available: AvailableMembers) -> StakeholderKe
     return _choose_entry(vacancy, vacancy.pool.options.listed_groups, groups, lambda holder: holder.stakeholder_id)
 
 
-def _choose_entry(
+def _choose_entry[CandidateT: Hashable](
     vacancy: Vacancy,
     entries: Sequence[CandidateT],
     available: Container[CandidateT],
@@ -42,7 +40,7 @@ def _choose_entry(
     return candidates[0]
 
 
-def _prefer_due_in_round(
+def _prefer_due_in_round[CandidateT: Hashable](
     candidates: Sequence[CandidateT],
     vacancy: Vacancy,
     entries: Sequence[CandidateT],
@@ -56,7 +54,7 @@ def _prefer_due_in_round(
     return list_lowest(candidates, counts.__getitem__)
 
 
-def _avoid_later_turn(
+def _avoid_later_turn[CandidateT: Hashable](
     due: Sequence[CandidateT], vacancy: Vacancy, get_entry: Callable[[TurnHolder], CandidateT]
 ) -> Sequence[CandidateT]:
     """Avoid the entries to which the list has assigned a later turn of this round, unless they claim this seat."""
@@ -71,7 +69,7 @@ def _avoid_later_turn(
     return avoid_candidates(due, reserved)
 
 
-def _avoid_twice_running(
+def _avoid_twice_running[CandidateT: Hashable](
     candidates: Sequence[CandidateT], vacancy: Vacancy, get_entry: Callable[[TurnHolder], CandidateT]
 ) -> Sequence[CandidateT]:
     return avoid_candidates(candidates, {get_entry(holder) for holder in vacancy.previous_holders})

@@ -1,7 +1,5 @@
 """The planning of holders and backups, and the rules that the listed and the balanced order share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple

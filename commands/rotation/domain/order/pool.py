@@ -3,8 +3,6 @@
 A rotation may have thousands of members, so each turn is planned with sets of participant numbers.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 

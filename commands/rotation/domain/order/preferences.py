@@ -5,15 +5,12 @@ difference. To add one, write such a function here, and give it its place in one
 If it tells members apart by a new fact, also add those whom it singles out to `balanced._make_shortlist`.
 """
 
-from __future__ import annotations
-
-from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Hashable, Iterable, Mapping, Sequence
 from datetime import datetime
-from typing import Generic
 
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
-from commands.rotation.domain.order.inputs import CandidateT, StakeholderKey, get_groups, get_numbers
+from commands.rotation.domain.order.inputs import StakeholderKey, get_groups, get_numbers
 from commands.rotation.domain.order.rounds import Load
 from commands.rotation.domain.order.vacancy import Reservation, Vacancy
 from storage.rotation.pools import TurnHolder
@@ -23,7 +20,7 @@ LOOKAHEAD_TURNS = 5
 
 
 @frozen(kw_only=True)
-class Choice(Generic[CandidateT]):
+class Choice[CandidateT: Hashable]:
     """What the preferences know about the stakeholder groups, regions or members that compete for a seat."""
 
     vacancy: Vacancy
@@ -43,10 +40,10 @@ class Choice(Generic[CandidateT]):
     get_lot: Callable[[CandidateT], bytes]
 
 
-Preference = Callable[[Sequence[CandidateT], Choice[CandidateT]], Sequence[CandidateT]]
+type Preference[CandidateT: Hashable] = Callable[[Sequence[CandidateT], Choice[CandidateT]], Sequence[CandidateT]]
 
 
-def apply_preferences(
+def apply_preferences[CandidateT: Hashable](
     preferences: Iterable[Preference[CandidateT]], candidates: Sequence[CandidateT], choice: Choice[CandidateT]
 ) -> Sequence[CandidateT]:
     """Narrow the candidates by each preference in turn, so that a later one only breaks the ties of earlier ones."""
@@ -57,12 +54,16 @@ def apply_preferences(
     return candidates
 
 
-def prefer_due_in_round(candidates: Sequence[CandidateT], choice: Choice[CandidateT]) -> Sequence[CandidateT]:
+def prefer_due_in_round[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], choice: Choice[CandidateT]
+) -> Sequence[CandidateT]:
     """Prefer those who are still due in this round."""
     return list_due(candidates, choice.loads)
 
 
-def avoid_twice_running(candidates: Sequence[CandidateT], choice: Choice[CandidateT]) -> Sequence[CandidateT]:
+def avoid_twice_running[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], choice: Choice[CandidateT]
+) -> Sequence[CandidateT]:
     """Avoid those for whom only holders of the previous turn could serve.
 
     Where stakeholder groups take turns, `avoid_neighboring_groups` decides instead.
@@ -91,17 +92,23 @@ def avoid_neighboring_groups(
     return candidates
 
 
-def avoid_later_turn(candidates: Sequence[CandidateT], choice: Choice[CandidateT]) -> Sequence[CandidateT]:
+def avoid_later_turn[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], choice: Choice[CandidateT]
+) -> Sequence[CandidateT]:
     """Avoid those who already have a later turn in this round. If all have, prefer the last of them."""
     return _avoid_reserved(candidates, choice, choice.reservations)
 
 
-def avoid_later_stand_in(candidates: Sequence[CandidateT], choice: Choice[CandidateT]) -> Sequence[CandidateT]:
+def avoid_later_stand_in[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], choice: Choice[CandidateT]
+) -> Sequence[CandidateT]:
     """Avoid those who will stand in for somebody later in this round, which takes the place of their own turn."""
     return _avoid_reserved(candidates, choice, [seat for seat in choice.reservations if seat.is_stand_in])
 
 
-def prefer_already_shown(candidates: Sequence[CandidateT], choice: Choice[CandidateT]) -> Sequence[CandidateT]:
+def prefer_already_shown[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], choice: Choice[CandidateT]
+) -> Sequence[CandidateT]:
     """Prefer whoever is shown for the turn, because they may have put it in their calendar."""
     for shown in map(choice.get_candidate, choice.shown_holders):
         if matching := [candidate for candidate in candidates if candidate == shown]:
@@ -109,7 +116,9 @@ def prefer_already_shown(candidates: Sequence[CandidateT], choice: Choice[Candid
     return candidates
 
 
-def avoid_double_role(candidates: Sequence[CandidateT], choice: Choice[CandidateT]) -> Sequence[CandidateT]:
+def avoid_double_role[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], choice: Choice[CandidateT]
+) -> Sequence[CandidateT]:
     """Avoid giving the seat to a member who has a turn in another rotation at the same time."""
     busy = choice.vacancy.turn.busy_participant_numbers
     if not busy:
@@ -117,7 +126,9 @@ def avoid_double_role(candidates: Sequence[CandidateT], choice: Choice[Candidate
     return [candidate for candidate in candidates if choice.choose_member(candidate) not in busy] or candidates
 
 
-def prefer_soonest_busy(candidates: Sequence[CandidateT], choice: Choice[CandidateT]) -> Sequence[CandidateT]:
+def prefer_soonest_busy[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], choice: Choice[CandidateT]
+) -> Sequence[CandidateT]:
     """Prefer whoever is the first to get a turn in another rotation, unless anybody has been shown for this turn.
 
     Otherwise the last candidate of a round could be left with two roles at once.
@@ -133,17 +144,21 @@ def prefer_soonest_busy(candidates: Sequence[CandidateT], choice: Choice[Candida
     return list_lowest(candidates, count_free_turns)
 
 
-def prefer_longest_wait(candidates: Sequence[CandidateT], choice: Choice[CandidateT]) -> Sequence[CandidateT]:
+def prefer_longest_wait[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], choice: Choice[CandidateT]
+) -> Sequence[CandidateT]:
     """Prefer those who have never served, or else whose latest turn is the earliest."""
     return list_lowest(candidates, lambda candidate: choice.loads[candidate].last_served_at)
 
 
-def draw_lot(candidates: Sequence[CandidateT], choice: Choice[CandidateT]) -> Sequence[CandidateT]:
+def draw_lot[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], choice: Choice[CandidateT]
+) -> Sequence[CandidateT]:
     """Break the remaining ties by a lot from the rotation's seed."""
     return list_lowest(candidates, choice.get_lot)
 
 
-def _avoid_reserved(
+def _avoid_reserved[CandidateT: Hashable](
     candidates: Sequence[CandidateT], choice: Choice[CandidateT], reservations: Sequence[Reservation]
 ) -> Sequence[CandidateT]:
     """Keep the candidates whose nearest reservation is furthest away. One beyond this round is as good as none."""
@@ -154,17 +169,21 @@ def _avoid_reserved(
     return list_lowest(candidates, lambda candidate: -nearest.get(candidate, choice.round_length))
 
 
-def list_due(candidates: Sequence[CandidateT], loads: Mapping[CandidateT, Load]) -> Sequence[CandidateT]:
+def list_due[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], loads: Mapping[CandidateT, Load]
+) -> Sequence[CandidateT]:
     """List the candidates who have used the least of their share of this round."""
     return list_lowest(candidates, lambda candidate: loads[candidate].share_after_next_turn)
 
 
-def avoid_candidates(candidates: Sequence[CandidateT], avoided: Container[object]) -> Sequence[CandidateT]:
+def avoid_candidates[CandidateT: Hashable](
+    candidates: Sequence[CandidateT], avoided: Container[object]
+) -> Sequence[CandidateT]:
     """Leave out some candidates, unless none would remain."""
     return [candidate for candidate in candidates if candidate not in avoided] or candidates
 
 
-def list_lowest(
+def list_lowest[CandidateT: Hashable](
     candidates: Sequence[CandidateT], measure: Callable[[CandidateT], float | datetime | bytes]
 ) -> Sequence[CandidateT]:
     """List the candidates who share the lowest measure, in their given order."""

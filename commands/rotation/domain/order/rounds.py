@@ -1,14 +1,12 @@
 """The counting of rounds, which tells who is still due."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from itertools import chain
 from typing import NamedTuple
 
-from commands.rotation.domain.order.inputs import CandidateT, PastTurn, get_original_holders, get_pre_swap_holders
+from commands.rotation.domain.order.inputs import PastTurn, get_original_holders, get_pre_swap_holders
 from storage.rotation.pools import TurnHolder
 
 NEVER = datetime.min.replace(tzinfo=UTC)
@@ -26,7 +24,7 @@ class Load(NamedTuple):
     last_served_at: datetime = NEVER
 
 
-def compute_turn_loads(
+def compute_turn_loads[CandidateT: Hashable](
     served: Iterable[tuple[datetime, CandidateT]], weights: Mapping[CandidateT, int] | None = None
 ) -> defaultdict[CandidateT, Load]:
     """Compute the load of each candidate in a balanced order, which is a weighted round robin.
@@ -62,7 +60,7 @@ def compute_turn_loads(
     return loads
 
 
-def count_turns_in_listed_round(
+def count_turns_in_listed_round[CandidateT: Hashable](
     turns: Sequence[PastTurn], entries: Iterable[CandidateT], get_entry: Callable[[TurnHolder], CandidateT]
 ) -> Counter[CandidateT]:
     """Count each entry's turns in the latest round of a list. A second one stands for that of the next round.

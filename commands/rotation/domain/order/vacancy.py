@@ -1,7 +1,5 @@
 """The seat that is being filled, with what the rules need to know about the turns around it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime

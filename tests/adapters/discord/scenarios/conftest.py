@@ -1,7 +1,5 @@
 """Fixtures that run the bot on SimCord."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that the bot uses its permissions in Discord only for people who have them too."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import discord

@@ -1,7 +1,5 @@
 """Tests of confirmations, undo and command menus on Discord."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

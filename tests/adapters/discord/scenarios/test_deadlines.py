@@ -1,18 +1,15 @@
 """Tests of the deadlines for responding to an interaction, while another program holds the database."""
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, override
 
 import discord
 import pytest
 import simcord
-from typing_extensions import override
 
 from adapters.discord.dispatch import DEFER_RESPONSE_AFTER_SECONDS, InteractionDispatcher, RequestHandler
 from bot.contracts.interactions import Request, Response

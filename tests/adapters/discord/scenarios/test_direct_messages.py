@@ -1,7 +1,5 @@
 """Tests that direct messages need consent, and that unreachable members are mentioned in the channel."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 from typing import Any

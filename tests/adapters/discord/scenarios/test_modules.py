@@ -1,7 +1,5 @@
 """Switching modules on in Discord."""
 
-from __future__ import annotations
-
 from tests.adapters.discord.simulation import Simulation
 
 

@@ -1,7 +1,5 @@
 """Tests of the options of slash commands: their values, suggestions and errors."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that coordinators learn which of the bot's permissions are missing."""
 
-from __future__ import annotations
-
 from tests.adapters.discord import fake_permissions
 from tests.adapters.discord.simulation import Member, Simulation
 

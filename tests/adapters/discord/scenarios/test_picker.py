@@ -1,7 +1,5 @@
 """Tests of the command picker, and of the ways to every command that it does not list."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.adapters.discord.native_commands import TYPED_PATHS

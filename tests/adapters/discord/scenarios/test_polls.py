@@ -1,7 +1,5 @@
 """Tests of opening polls and voting, in channels and threads."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests that a meeting's scheduled event is created, updated and deleted with it."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Any
 

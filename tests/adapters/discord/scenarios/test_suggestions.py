@@ -1,7 +1,5 @@
 """Tests that a suggestion's name means the same as its value, because Discord can send either."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """Discord reports no time zone, so a reminder's receipt names the one that was assumed."""
 
-from __future__ import annotations
-
 from tests.adapters.discord.harness import DiscordHarness
 
 NEW_MESSAGE = 4

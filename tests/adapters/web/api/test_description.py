@@ -1,7 +1,5 @@
 """The OpenAPI description and the guide are true: standard tools and the guide's examples work."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

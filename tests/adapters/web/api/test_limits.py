@@ -1,7 +1,5 @@
 """The API's schema states the limits of the commands, and a request past one is told which it is."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """What the API withholds from members and from the public."""
 
-from __future__ import annotations
-
 from bot.errors import ErrorCode
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.scenarios.refusals import assert_refused

@@ -1,7 +1,5 @@
 """Reading and writing resources: typed bodies, problems, idempotency and cursors."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An API client is never asked which dates it means. It says so with `series`, or gets each call's usual reach."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.support.scenarios.groups import create_group

@@ -1,7 +1,5 @@
 """An API token can do at most what its owner can, and only within its scope."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Every resource of the registry, as the public, an outsider, an observer, a member and a coordinator read it."""
 
-from __future__ import annotations
-
 import re
 from itertools import product
 

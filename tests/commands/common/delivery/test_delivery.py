@@ -1,7 +1,5 @@
 """Notices of deadlines and results arrive when they were promised, and the delivery log says why if they do not."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import re

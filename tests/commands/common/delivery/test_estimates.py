@@ -1,7 +1,5 @@
 """What senders and members are told about who will be notified, when and how."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime, timedelta
 from random import Random  # noqa: TID251 - with a seed

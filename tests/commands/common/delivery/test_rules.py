@@ -1,7 +1,5 @@
 """The boundaries of the planner's rules. Its scenarios are in test_delivery.py."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """A change of time zone skips no regular message, even if its hour has passed on the new clock."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """When notifications are sent: never before now, and never after the deadline."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime, timedelta
 
 import pytest

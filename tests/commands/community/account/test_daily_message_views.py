@@ -1,7 +1,5 @@
 """Views of the daily message and of the invitation to receive it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The commands that `/help` lists for each role."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

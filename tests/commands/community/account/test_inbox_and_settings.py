@@ -1,7 +1,5 @@
 """Personal commands: the inbox, help and settings."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Views of `/inbox`: pending items, the member's groups and the shortcut buttons."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from syrupy.assertion import SnapshotAssertion

@@ -1,7 +1,5 @@
 """Account linking: confirmation, one membership and one ballot per person, and unlinking."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 

@@ -1,7 +1,5 @@
 """Views of the personal settings page and form."""
 
-from __future__ import annotations
-
 from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form

@@ -1,7 +1,5 @@
 """A person with two linked accounts has one membership and one ballot, whichever account they use."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 

@@ -1,11 +1,9 @@
 """Groups with several channels, and failures to deliver to a channel."""
 
-from __future__ import annotations
-
 from dataclasses import replace
+from typing import override
 
 import pytest
-from typing_extensions import override
 
 from adapters.console.gateway import RecordingGateway
 from adapters.console.simulation import make_console_account

@@ -1,7 +1,5 @@
 """Confirming one setting keeps the others on its line."""
 
-from __future__ import annotations
-
 from bot.domain.members import GroupProfile, JoinPolicy
 from storage.members import people
 from tests.commands.polls.test_quorum import get_last_form

@@ -1,7 +1,5 @@
 """Views of group creation: the setup forms, the confirmation and the join card."""
 
-from __future__ import annotations
-
 from syrupy.assertion import SnapshotAssertion
 
 from adapters.console.users import make_console_channel

@@ -1,7 +1,5 @@
 """Publishing a group shows the private texts that it carries over, and needs a coordinator's agreement."""
 
-from __future__ import annotations
-
 import pytest
 import sqlalchemy as sa
 

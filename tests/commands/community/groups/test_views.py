@@ -1,7 +1,5 @@
 """Views of the `/manage` pages and of a member's own membership."""
 
-from __future__ import annotations
-
 from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form, Reply

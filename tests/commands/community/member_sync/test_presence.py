@@ -1,7 +1,5 @@
 """Member sync: members who leave or return to the group's channel."""
 
-from __future__ import annotations
-
 import pytest
 from syrupy.assertion import SnapshotAssertion
 

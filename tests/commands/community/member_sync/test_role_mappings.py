@@ -1,7 +1,5 @@
 """Role mappings: a platform role makes its holders members of a stakeholder group."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import Form

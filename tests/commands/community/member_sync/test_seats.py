@@ -1,7 +1,5 @@
 """Where votes belong to organisations, a chat role gives none without a coordinator."""
 
-from __future__ import annotations
-
 from tests.support.chat.cards import read_turnout
 from tests.support.harness import Actor, World
 

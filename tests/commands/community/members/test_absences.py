@@ -1,7 +1,5 @@
 """Declaring and withdrawing absences."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

@@ -1,7 +1,5 @@
 """The group is told of moves and removals of voters, by every route and without the reason."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.framework.steps import BATCH_SIZE

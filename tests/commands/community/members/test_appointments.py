@@ -1,7 +1,5 @@
 """Terms of appointed members, and imports from other tools."""
 
-from __future__ import annotations
-
 from collections import Counter
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """The daily limit counts and binds only the taking-up of a vote. What somebody attempts meanwhile waits for it."""
 
-from __future__ import annotations
-
 import pytest
 from sqlmodel import select
 

@@ -1,7 +1,5 @@
 """Membership and group rules that need no database."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

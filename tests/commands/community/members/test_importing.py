@@ -1,7 +1,5 @@
 """Importing member lists: validation, atomicity and invited members."""
 
-from __future__ import annotations
-
 from bot.domain.members import JoinPolicy
 from bot.errors import ErrorCode
 from tests.support.harness import World

@@ -1,7 +1,5 @@
 """Long member lists are saved in batches, between which other commands run."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Mandates: an office that was conferred by a vote can only be changed by a vote."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

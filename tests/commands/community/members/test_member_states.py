@@ -1,7 +1,5 @@
 """Tests of the five states in which a member can be."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Memberships: joining, approval, roles, leaving and their audit entries."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 

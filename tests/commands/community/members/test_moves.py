@@ -1,7 +1,5 @@
 """Moves between stakeholder groups: approval, corrections, and the ways round them that must not work."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Display names of members on platforms that identify users by id."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """An everyday act gives a newcomer no vote. Taking part in a decision does."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

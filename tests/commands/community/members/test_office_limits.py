@@ -3,8 +3,6 @@
 If one of these tests fails, the guarantee has become stronger. Check whether the document is still true.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from bot.domain.members import Role

@@ -1,7 +1,5 @@
 """When a vote about an office opens, its roll and the terms at stake are frozen."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

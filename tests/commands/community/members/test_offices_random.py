@@ -10,8 +10,6 @@ The insiders do not use the powers that Convenor leaves to officers (see test_of
 tries to rule on the appeal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Recall of coordinators, and what protects an elected one."""
 
-from __future__ import annotations
-
 from random import Random  # noqa: TID251 - the same orders in each run
 
 import pytest

@@ -1,7 +1,5 @@
 """A coordinator corrects the name of a listed or invited member."""
 
-from __future__ import annotations
-
 from bot.errors import ErrorCode
 from tests.support.database.verification import assert_verified
 from tests.support.harness import World

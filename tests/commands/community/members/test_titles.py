@@ -1,7 +1,5 @@
 """Titles of offices that coordinators give, and that rosters bring."""
 
-from __future__ import annotations
-
 from bot.domain.members import Role
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World

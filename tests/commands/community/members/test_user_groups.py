@@ -1,7 +1,5 @@
 """Adding the members of a platform's user group to a stakeholder group."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Views of joining, join approval and member removal."""
 
-from __future__ import annotations
-
 from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form, Reply

@@ -1,7 +1,5 @@
 """Who can see which memberships."""
 
-from __future__ import annotations
-
 from bot.errors import ErrorCode
 from tests.support.harness import World
 from tests.support.scenarios.groups import FOUNDER_ONLY, create_group

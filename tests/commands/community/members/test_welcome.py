@@ -1,7 +1,5 @@
 """The welcome of a member whom somebody else has added."""
 
-from __future__ import annotations
-
 import pytest
 from syrupy.assertion import SnapshotAssertion
 

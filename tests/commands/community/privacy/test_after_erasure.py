@@ -1,7 +1,5 @@
 """Nothing brings an erased person back, or goes on in their name."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, send_invitations

@@ -1,7 +1,5 @@
 """Personal data: the privacy notice, export, erasure, and rejoining after erasure."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Showing and verifying the audit log."""
 
-from __future__ import annotations
-
 import json
 from functools import partial
 

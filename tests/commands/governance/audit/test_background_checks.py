@@ -1,7 +1,5 @@
 """A long audit log is verified in the background, and nobody is told more than has been checked."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import threading

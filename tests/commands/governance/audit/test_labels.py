@@ -1,7 +1,5 @@
 """The labels of entries whose kind several things share."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.web.site import fetch_page_as

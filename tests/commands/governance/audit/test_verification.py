@@ -1,7 +1,5 @@
 """The verifier names each difference between the tables and the audit log, and raises no false alarm."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """Charters: reading and adopting them, their effect on polls, and changing them by vote."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import Reply

@@ -1,7 +1,5 @@
 """The generated reference matches the presets."""
 
-from __future__ import annotations
-
 from scripts.docs.presets import PRESETS_PAGE, render_presets_page
 
 

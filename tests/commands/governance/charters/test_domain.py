@@ -1,7 +1,5 @@
 """Charter data: presets, the source of each rule, file validation, and overrides."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import timedelta
 from pathlib import Path

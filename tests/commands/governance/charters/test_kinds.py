@@ -1,7 +1,5 @@
 """A group's own kinds of decision, and rules with houses."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

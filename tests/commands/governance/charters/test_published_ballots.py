@@ -4,8 +4,6 @@ The counts are those that the MPI Forum (`_data/meetings` in github.com/mpi-foru
 CA/Browser Forum (cabforum.org and its public list) have published. The organisations and delegates are invented.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random  # noqa: TID251 - with a seed
 

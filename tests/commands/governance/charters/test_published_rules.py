@@ -1,7 +1,5 @@
 """The scripts in tests/data/published-rules run as their `# refused:` and `# shown:` comments say."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Charter requirements in polls: stakeholder majorities, affiliation caps and majority ratios."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

@@ -1,7 +1,5 @@
 """A vote on the decision rules has the roll of a vote on an office, and any member can propose one."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import Actor, World

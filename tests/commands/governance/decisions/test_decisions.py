@@ -1,7 +1,5 @@
 """Decisions: made by vote or determined by a facilitator, then challenged, appealed or superseded."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import Reply

@@ -1,7 +1,5 @@
 """Determination rules: permitted designations, deadlines and appeal stages."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 import pytest

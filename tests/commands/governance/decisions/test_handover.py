@@ -1,7 +1,5 @@
 """What was waiting for a facilitator passes to somebody else when their role ends, who is told in time."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 import pytest

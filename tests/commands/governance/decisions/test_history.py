@@ -1,7 +1,5 @@
 """A decision keeps every determination, challenge, response, appeal and ruling."""
 
-from __future__ import annotations
-
 import pytest
 
 from adapters.web.services.pages import PublicPages

@@ -1,7 +1,5 @@
 """Regression scenarios for how outcomes are reported on cards, in lists and in minutes."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import Actor, World

@@ -1,7 +1,5 @@
 """Who may dispute an outcome."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.consensus_group import IETF, create_determined_decision
 from tests.support.scenarios.refusals import assert_refused

@@ -1,7 +1,5 @@
 """The request to determine an outcome."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.consensus_group import IETF, create_closed_poll
 

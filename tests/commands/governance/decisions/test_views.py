@@ -1,7 +1,5 @@
 """Views of determining, challenging and appealing an outcome."""
 
-from __future__ import annotations
-
 import pytest
 from syrupy.assertion import SnapshotAssertion
 

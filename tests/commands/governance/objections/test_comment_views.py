@@ -1,7 +1,5 @@
 """Views of a public comment period."""
 
-from __future__ import annotations
-
 import pytest
 from syrupy.assertion import SnapshotAssertion
 

@@ -1,7 +1,5 @@
 """Outsiders comment only in a public comment period, which makes them guests."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

@@ -1,7 +1,5 @@
 """Members discuss a poll in comments with one level of replies, which need no response."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.errors import ErrorCode

@@ -1,7 +1,5 @@
 """An objection keeps every wording, response and ending, and visitors see those to which somebody reacted."""
 
-from __future__ import annotations
-
 import pytest
 
 from adapters.web.services.pages import PublicPages

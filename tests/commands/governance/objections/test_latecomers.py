@@ -1,7 +1,5 @@
 """After a group's first decision, a latecomer can object to a consensus proposal, but never enters its roll."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Public comment periods, modelled on published cases."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.blocks import Tone

@@ -1,7 +1,5 @@
 """Views of raising, responding to and resolving an objection."""
 
-from __future__ import annotations
-
 from syrupy.assertion import SnapshotAssertion
 
 from bot.contracts.interactions import Form

@@ -1,7 +1,5 @@
 """A member's statement of interest is on their profile, where only members read it."""
 
-from __future__ import annotations
-
 from bot.ids import ParticipantNumber
 from storage import audit
 from storage.optional import disclosures

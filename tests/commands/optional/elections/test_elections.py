@@ -1,7 +1,5 @@
 """Elections: nominations, the vote, ties and terms of office."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """Winners who take office on a later day, and incumbents who would like to prevent that."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """Elections for offices with titles, and votes at a meeting."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.domain.members import Role

@@ -1,7 +1,5 @@
 """Nominations, uncontested elections and counts."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import Form

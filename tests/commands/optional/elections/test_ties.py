@@ -1,7 +1,5 @@
 """A tied election seats those who won outright, and leaves the other seats to new nominations."""
 
-from __future__ import annotations
-
 from bot.domain.members import Role
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World

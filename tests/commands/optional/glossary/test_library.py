@@ -1,7 +1,5 @@
 """The library: glossary entries with a link, which a parent group and its subgroups share."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import Form

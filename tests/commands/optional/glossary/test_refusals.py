@@ -1,7 +1,5 @@
 """Who may change a glossary entry."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.refusals import assert_refused

@@ -1,7 +1,5 @@
 """A group's glossary."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 

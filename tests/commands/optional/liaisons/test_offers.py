@@ -1,7 +1,5 @@
 """Offers of help, within one group and between related groups."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import Reply

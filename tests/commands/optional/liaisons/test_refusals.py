@@ -1,7 +1,5 @@
 """What only a parent group may do."""
 
-from __future__ import annotations
-
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.liaisons import TEAM, approve_subgroup

@@ -1,7 +1,5 @@
 """Liaison requests and subgroups, including protection from spam and the privacy of groups."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Views of liaison requests."""
 
-from __future__ import annotations
-
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view

@@ -1,7 +1,5 @@
 """A meeting supplies the attendance of a record, and lists it in its minutes."""
 
-from __future__ import annotations
-
 import pytest
 
 from storage.polls import agreements

@@ -1,7 +1,5 @@
 """Members hear when a series' next call changes. The scenarios begin during the call of Thursday 3 December 2026."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.harness import Actor, World

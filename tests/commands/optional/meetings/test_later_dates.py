@@ -1,7 +1,5 @@
 """A series is a rule with exceptions. The scenarios begin on Tuesday 1 December 2026, with a call each Thursday."""
 
-from __future__ import annotations
-
 import pytest
 
 from commands.optional.meetings.summaries import list_calendar_events

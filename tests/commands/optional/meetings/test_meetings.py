@@ -1,7 +1,5 @@
 """The meeting life cycle: the automatic agenda, starting and ending on time, and the minutes."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 from bot.contracts.interactions import UserLocale

@@ -1,7 +1,5 @@
 """During a call, the next meeting of its series exists, but is not announced yet."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """Minutes say who chaired, and who took the notes."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """A meeting and its records agree about who came, whichever form corrects that."""
 
-from __future__ import annotations
-
 import pytest
 
 from storage import audit

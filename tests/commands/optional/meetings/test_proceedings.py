@@ -1,7 +1,5 @@
 """Running a meeting: the speaker queue, the chair, decisions and attendance."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime, timedelta
 

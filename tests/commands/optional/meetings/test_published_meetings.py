@@ -1,7 +1,5 @@
 """Replays of meetings with published minutes, using invented names and wording."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from bot.domain import audit_chain

@@ -1,7 +1,5 @@
 """Who may change a meeting, its agenda and its attendance."""
 
-from __future__ import annotations
-
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 from tests.support.scenarios.refusals import assert_refused

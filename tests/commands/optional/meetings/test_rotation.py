@@ -1,7 +1,5 @@
 """The turns of a role that changes with each meeting."""
 
-from __future__ import annotations
-
 import pytest
 
 from storage.rotation import turns

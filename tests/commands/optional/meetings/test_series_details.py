@@ -1,7 +1,5 @@
 """An edit changes one meeting. Its series has its own title, link and duration."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from random import Random  # noqa: TID251 - a seed reproduces a history
 

@@ -1,7 +1,5 @@
 """A time poll closes before its first time, and follows the meeting that answers it."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

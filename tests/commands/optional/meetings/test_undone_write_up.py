@@ -1,7 +1,5 @@
 """A write-up of one call in a weekly series is undone or corrected, while other members go on with the series."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.database.verification import assert_verified

@@ -1,7 +1,5 @@
 """Meeting views, compared with the approved views."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

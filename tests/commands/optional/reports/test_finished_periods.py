@@ -1,7 +1,5 @@
 """The figures of a period that has ended stay as they are. What happens later is a note."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from random import Random  # noqa: TID251 - with a seed

@@ -1,7 +1,5 @@
 """The uses of a role's power that a report derives from the audit log."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Reports for any period, and their figures."""
 
-from __future__ import annotations
-
 from datetime import UTC, date, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """The months of turnout that a group's overview draws."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import pytest

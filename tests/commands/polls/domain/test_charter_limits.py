@@ -1,7 +1,5 @@
 """Charter rules other than the threshold: vote limits, stakeholder balance and affiliation caps."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Differences between long texts stay readable, and take a limited amount of work."""
 
-from __future__ import annotations
-
 from commands.polls.domain.differences import BoundedMatcher
 from commands.polls.domain.versions import compare_texts
 

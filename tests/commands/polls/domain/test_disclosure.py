@@ -1,7 +1,5 @@
 """The rule of disclosure, with an attacker who tries every assignment of votes against the stored result."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Parsing of votes in email replies, which must be unambiguous."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.contracts.interactions import UserLocale

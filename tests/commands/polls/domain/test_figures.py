@@ -1,7 +1,5 @@
 """The figures beside an outcome add up, and those that are withheld leave no trace."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

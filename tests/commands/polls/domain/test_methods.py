@@ -1,7 +1,5 @@
 """Ballots and results of the scale, consensus, ranked, rated and house voting methods."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping, Sequence
 from fractions import Fraction

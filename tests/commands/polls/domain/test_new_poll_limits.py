@@ -1,7 +1,5 @@
 """The boundaries of what a new poll may ask for."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Quorums as numbers and shares, houses by name, and the stored rules of earlier releases."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.domain.polls.houses import parse_house_thresholds

@@ -1,7 +1,5 @@
 """The text in which ballots are stored."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.domain.polls.choices import FixedChoice, Ranking, Ratings, Selection, parse_stored_choice, renumber_choice

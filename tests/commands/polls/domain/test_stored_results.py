@@ -1,7 +1,5 @@
 """Serialisation of poll results for storage and for the audit log."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hypothesis import given

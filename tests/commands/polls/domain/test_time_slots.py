@@ -1,7 +1,5 @@
 """Selection of a meeting time that shares night-time hours fairly between regions."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from zoneinfo import ZoneInfo
 

@@ -1,7 +1,5 @@
 """Voters without a stakeholder group, who count in the total but do not form a group."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 from hypothesis import given

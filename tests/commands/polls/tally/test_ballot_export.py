@@ -1,7 +1,5 @@
 """The export of a poll's ballots as a BLT file."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Properties of the counting rules that hold for any ballots."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hypothesis import assume, given, settings

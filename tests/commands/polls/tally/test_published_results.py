@@ -1,7 +1,5 @@
 """Published and hand-counted elections for each counting rule."""
 
-from __future__ import annotations
-
 import itertools
 from dataclasses import replace
 from fractions import Fraction

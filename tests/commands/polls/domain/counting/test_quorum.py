@@ -1,7 +1,5 @@
 """The decision quorum, its waiting period, and closing early once the result is certain."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from fractions import Fraction
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """A ranked result records how a tie was broken."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """The reason given for each kind of poll result."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 import pytest
