@@ -6,7 +6,7 @@ from email.message import EmailMessage
 
 import pytest
 
-from adapters.email.smtp import BODY_POLICY
+from adapters.email.smtp import BODY_POLICY, encode_email
 from tests.adapters.email.fake_mailing_list import FakeMailingList
 from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.scenarios.invitations import KAJA, collect_emails, send_invitations
@@ -44,7 +44,8 @@ async def test_question_and_group_name_stay_text(pooled_database_url: str) -> No
         ("Reply-To", (Address("", ENCODED_HEADER, "example.org"), Address("", "bot", "example.org"))),
     ],
 )
-def test_header_stays_one_header(name: str, value) -> None:
+@pytest.mark.parametrize("utf8", [False, True])
+def test_header_stays_one_header(name: str, value, utf8: bool) -> None:
     message = EmailMessage(BODY_POLICY)
     message[name] = value
-    assert message_from_bytes(message.as_bytes()).keys() == [name]
+    assert message_from_bytes(encode_email(message, utf8=utf8)).keys() == [name]
