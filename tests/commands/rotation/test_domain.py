@@ -8,7 +8,7 @@ from random import Random  # noqa: TID251 - the plans are seeded
 from zoneinfo import ZoneInfo
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from bot.dates.recurrence import parse_recurrence
@@ -396,6 +396,7 @@ def test_turn_is_unassigned_if_nobody_is_available() -> None:
 
 @settings(max_examples=4)
 @given(st.lists(st.integers(1, 3), min_size=2, max_size=5), SEEDS, SEEDS)
+@example([2, 3], "00000000", "00001000")
 def test_undisturbed_rotations_among_stakeholder_groups_avoid_double_roles_and_stay_fair(
     sizes: list[int], first_seed: str, second_seed: str
 ) -> None:
@@ -417,7 +418,13 @@ def test_undisturbed_rotations_among_stakeholder_groups_avoid_double_roles_and_s
                 plan_turns(people, OrderOptions(tiebreak_seed=second_seed), second, turns)[0].holders,
             )
         )
-        assert first[index].holders[0].participant_number != second[index].holders[0].participant_number
+        (holder,) = second[index].holders
+        if holder == first[index].holders[0]:  # The round among colleagues comes first, if only one is still due.
+            served = Counter(turn.holders[0].participant_number for turn in second[:index])
+            own_group = {each.participant_number for each in people if each.stakeholder_id == holder.stakeholder_id}
+            colleagues = own_group - {holder.participant_number}
+            assert colleagues
+            assert all(served[colleague] > served[holder.participant_number] for colleague in colleagues)
         counts = count_by_stakeholder(second)
         assert max(counts.values()) - min(counts[group] for group in range(1, len(sizes) + 1)) <= 1
 
