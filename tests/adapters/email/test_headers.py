@@ -49,3 +49,12 @@ def test_header_stays_one_header(name: str, value, utf8: bool) -> None:
     message = EmailMessage(BODY_POLICY)
     message[name] = value
     assert message_from_bytes(encode_email(message, utf8=utf8)).keys() == [name]
+
+
+@pytest.mark.parametrize("message_id", ["<1.JavaMail.ana@example.org@host>", "<1@host:8080>", "<a,b(c@example.org>"])
+@pytest.mark.parametrize("name", ["In-Reply-To", "References"])
+def test_irregular_message_id_is_repeated_exactly(name: str, message_id: str) -> None:
+    """Otherwise the member's client cannot place the receipt in its thread."""
+    message = EmailMessage(BODY_POLICY)
+    message[name] = message_id
+    assert message_from_bytes(encode_email(message, utf8=False))[name] == message_id
