@@ -99,7 +99,7 @@ def parse_email(raw: bytes, own_address: str) -> InboundEmail:
         raise ValueError("too many MIME containers")
     message = message_from_bytes(raw[:MAX_EMAIL_BYTES])
     parts = [*islice(_iter_leaf_parts(message), _MAX_MIME_PARTS)]
-    senders = getaddresses(_list_headers(message, "From"))
+    senders = _parse_addresses(_list_headers(message, "From"))
     sender = senders[0][1] if len(senders) == 1 else ""
     is_report = message.get_content_type() == "multipart/report"
     report_text = _get_report_text(message) if is_report else ""
@@ -160,9 +160,14 @@ def _is_dmarc_failure(result: str) -> bool:
     return re.search(r"(?i)\bdmarc\s*=\s*fail\b", result) is not None
 
 
+def _parse_addresses(values: list[str]) -> list[tuple[str, str]]:
+    """Return names and addresses. The strict parser would take a comma in "Ana (Gov, Brazil)" for a second address."""
+    return getaddresses([re.sub(r"\([^()]*\)", lambda comment: comment[0].replace(",", " "), each) for each in values])
+
+
 def _iter_addresses(message: Message, *names: str) -> Iterator[str]:
     for name in names:
-        for _, address in getaddresses(
+        for _, address in _parse_addresses(
             [re.sub(r"(?i)<mailto:([^>?]*)[^>]*>", r"<\1>", value) for value in _list_headers(message, name)]
         ):
             if valid := _normalize_address(address):

@@ -113,3 +113,18 @@ async def test_parser_recovers_after_a_timeout() -> None:
 async def test_blank_lines_and_quotes_are_not_parsed_in_quadratic_time() -> None:
     async with aclosing(SandboxedEmailParser(BOT_ADDRESS)) as reader:
         assert (await reader.parse(f"\n{BODY}".encode() + b"\n" * 29_000 + b">\n" * 15_000)).unquoted_text == BODY
+
+
+@pytest.mark.parametrize(
+    ("header", "sender"),
+    [
+        ("Ana (Gov, Brazil) <ana@example.org>", "ana@example.org"),
+        ("ana@example.org (Silva, Ana)", "ana@example.org"),
+        ('"Silva, Ana (Gov, Brazil)" <ana@example.org>', "ana@example.org"),
+        ("Ana (Gov) <ana@example.org>, Ben (Gov) <ben@example.org>", None),
+        ('"(" <ana@example.org>, ")" <ben@example.org>', None),
+    ],
+)
+def test_comma_in_a_comment_is_no_second_sender(header: str, sender: str | None) -> None:
+    email = parser.parse_email(f"From: {header}\r\nTo: {BOT_ADDRESS}\r\n\r\nYes".encode(), BOT_ADDRESS)
+    assert (email.sender_address or None) == sender
