@@ -127,7 +127,7 @@ def _format_setting(name: str, value: str) -> LazyText:
         case "checklist":
             return Text("shown until it is complete") if value == "yes" else Text("hidden", context="checklist")
         case _:
-            return verbatim_text(value)
+            return verbatim_text(value) if value else Text("None", context="setting")
 
 
 def _format_public_page(address: str, public_from: datetime | None) -> Text:

@@ -195,6 +195,7 @@ async def test_review_keeps_the_other_settings_of_its_line(world: World, setting
     await ana.send('/group settings about:"Our tea"')
     await ana.send('/action add "Chase the debtors" every:"every friday"')
     assert "Chase the debtors" in (await ana.send(f"{PUBLISH} {setting} confirmed:yes", expect="prompt")).text
-    await ana.click("Publish these too")
+    receipt = await ana.click("Publish these too")
+    assert ("About: None" in receipt.text) is (setting == "about:none")
     assert await world.read_db(lambda tx: groups.get_group_row(tx, 1).public_from)
     assert (await ana.send(f"/group settings {setting} confirmed:yes", expect="any")).text == "Nothing was changed."
