@@ -99,6 +99,7 @@ async def test_group_that_was_published_without_a_review_is_asked_once(world: Wo
     await ben.send('/action add "Written in public" every:"every friday"')
     assert "written in private" not in (await ana.send("/inbox")).text
     await world.app.store.write(lambda tx: setattr(groups.get_group_row(tx, 1), "has_unreviewed_texts", True))
+    await world.restart()
 
     assert "written in private" not in (await ben.send("/inbox")).text
     await ana.send("/inbox")
