@@ -93,7 +93,7 @@ def make_join_request_item(
         title,
         buttons,
         news=join_sentences(*facts) if facts else None,
-        key=f"#{member.participant_number}",
+        key=f"member {member.group_id} #{member.participant_number}",
         group_id=member.group_id,
         version=make_version("join", member.id, member.is_pending_approval, member.stakeholder, listed is None),
         policy=policies.MEMBERSHIP_REQUEST,
@@ -285,7 +285,7 @@ def make_change_request_item(member: Member) -> InboxItem:
     return InboxItem(
         request,
         (agree, decline),
-        key=f"#{member.participant_number}",
+        key=f"member {member.group_id} #{member.participant_number}",
         group_id=member.group_id,
         version=make_version("change", member.id, member.requested_stakeholder),
         policy=policies.MEMBERSHIP_REQUEST,

@@ -267,6 +267,19 @@ async def test_waiting_vote_follows_only_its_own_groups_deadline(world: World) -
     assert not await world.read_db(lambda tx: tx.list_drafts("join %", world.now))
 
 
+async def test_applicants_with_the_same_number_in_two_groups_are_announced_once_each(world: World) -> None:
+    ana, fay = world.get_actor("ana"), world.get_actor("fay")
+    results = []
+    for channel in ("#main", "#other"):
+        await ana.send(f'/group create "{channel[1:]}"', channel)
+        await ana.send("/group settings joining:approved confirmed:yes", channel)
+        results += [await fay.send("/join government", channel), await world.advance(hours=1)]
+    results += [await ana.send("/member approve @fay"), await ana.send("/settings at:10:00")]
+    results.append(await world.advance(hours=1))
+
+    assert str([result.list_dms("ana") for result in results]).count("fay has asked to join") == 2
+
+
 @pytest.mark.parametrize("is_applicant", [True, False])
 async def test_button_of_an_earlier_wording_withdraws_no_objection(world: World, *, is_applicant: bool) -> None:
     ana, ben, *_ = await create_group(world)
