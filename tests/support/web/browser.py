@@ -120,7 +120,8 @@ class Browser:
 
 
 async def _reset_page(page: Page) -> None:
-    """Clear the page's content, headers, cookies, history and cache."""
+    """Clear the page's routes, content, headers, cookies, history and cache."""
+    await page.unroute_all(behavior="ignoreErrors")
     await page.goto("about:blank")
     await page.set_extra_http_headers({})
     await page.context.clear_cookies()
