@@ -4,7 +4,7 @@ from bot.errors import CommandError
 from bot.framework.feature import passes_guard
 from bot.i18n import Text
 from commands.common.context import Context
-from commands.polls.domain.events import approved_minutes_hook
+from commands.polls.domain.events import meetings_hook
 from commands.polls.selectors.attendees import get_standing_attendees
 from commands.polls.selectors.records import find_meeting_of
 from storage.polls import agreements
@@ -36,8 +36,9 @@ def require_can_deny_attendance(ctx: Context, poll: Poll) -> None:
 
 
 def _has_approved_minutes(ctx: Context, poll: Poll) -> bool:
-    is_approved = ctx.registry.find_hook(approved_minutes_hook)
-    return bool(is_approved and poll.meeting_number and is_approved(ctx.tx, poll.group_id, poll.meeting_number))
+    meetings = ctx.registry.find_hook(meetings_hook)
+    number = poll.meeting_number
+    return bool(meetings and number and meetings.has_approved_minutes(ctx.tx, poll.group_id, number))
 
 
 def can_deny_attendance(ctx: Context, poll: Poll) -> bool:

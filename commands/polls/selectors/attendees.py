@@ -13,7 +13,7 @@ from bot.parse.name_lists import doubtful_list_error, means_everybody
 from bot.parse.tokenizer import parse_short_id_number
 from bot.rendering.phrases import join_with_overflow_count
 from commands.common.context import Context
-from commands.polls.domain.events import apologies_hook, numbered_meeting_hook
+from commands.polls.domain.events import meetings_hook
 from commands.polls.domain.records import HeldMeeting
 from commands.polls.selectors import shown_ticks
 from commands.polls.selectors.records import find_meeting_of
@@ -32,8 +32,8 @@ def get_absentee_numbers(ctx: Context, day: date, meeting: HeldMeeting | None) -
     if meeting:
         return set(meeting.absentee_numbers)
     start, end = (local_to_utc(datetime.combine(day + timedelta(days), time()), ctx.group.timezone) for days in (0, 1))
-    list_apologies = ctx.registry.find_hook(apologies_hook)
-    apologies = list_apologies(ctx.tx, ctx.group.id, start, end) if list_apologies else set()
+    meetings = ctx.registry.find_hook(meetings_hook)
+    apologies = meetings.get_apologies(ctx.tx, ctx.group.id, start, end) if meetings else set()
     return apologies | get_numbers_away_between(ctx.tx, ctx.group.id, start, end)
 
 
@@ -112,8 +112,9 @@ def get_outdated_ticks(ctx: Context) -> set[ParticipantNumber]:
     if ticks is None or not ticks.source:
         return set()
     if ticks.source.startswith("M"):
-        find = ctx.registry.find_hook(numbered_meeting_hook)
-        meeting = find(ctx.tx, ctx.group.id, parse_short_id_number(ticks.source, "m")) if find else None
+        meetings = ctx.registry.find_hook(meetings_hook)
+        number = parse_short_id_number(ticks.source, "m")
+        meeting = meetings.find_numbered(ctx.tx, ctx.group.id, number) if meetings else None
         return set(ticks.numbers - meeting.present_numbers) if meeting else set()
     record = polls.find_by_number(ctx.tx, ctx.group.id, parse_short_id_number(ticks.source, "p"))
     return set(ticks.numbers - get_standing_attendees(ctx, record)) if record else set()

@@ -182,7 +182,7 @@ def _report_final_records(ctx: Context, meeting: Meeting, removed: Collection[Pa
 
 
 def follow_record(ctx: Context, number: int, change: MeetingChange) -> Correction:
-    """Let a meeting and its other records follow a change to one record. This is `meeting_attendance_hook`.
+    """Let a meeting and its other records follow a change to one record.
 
     Raises:
         CommandError: Somebody who is added has said that they did not attend, or the caller has to say whether those

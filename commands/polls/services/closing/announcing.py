@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from bot.addresses import ChannelRef
 from bot.domain.delivery_log import MAX_REMINDER_LEAD_TIME
 from commands.common.context import Context
-from commands.polls.domain.events import scheduled_meeting_hook
+from commands.polls.domain.events import meetings_hook
 from commands.polls.domain.outbox_kinds import RESULT_MESSAGE_KIND
 from commands.polls.domain.time_slots import parse_time_slot_option
 from commands.polls.services.notices import notify_voters
@@ -92,8 +92,8 @@ def publish_chosen_time(ctx: Context, poll: Poll) -> None:
     There is no event if no time in the future was selected, or if a meeting takes its place.
     """
     slot = poll.selected_slot
-    find_meeting = ctx.registry.find_hook(scheduled_meeting_hook)
-    if slot is None or parse_time_slot_option(slot) <= ctx.now or (find_meeting and find_meeting(ctx.tx, poll)):
+    meetings = ctx.registry.find_hook(meetings_hook)
+    if slot is None or parse_time_slot_option(slot) <= ctx.now or (meetings and meetings.find_booked(ctx.tx, poll)):
         poll.event_starts_at = None
         return
     poll.event_starts_at = parse_time_slot_option(slot)

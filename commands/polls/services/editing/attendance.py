@@ -1,6 +1,6 @@
 """A record's list of those present: corrections that need no new version, and their Undo.
 
-The meeting's own list is changed through `meeting_attendance_hook`, whose service also keeps its other records in step.
+The meeting's own list is changed through `Meetings.follow_record`, which also keeps its other records in step.
 """
 
 from collections.abc import Collection, Sequence
@@ -18,7 +18,7 @@ from bot.ids import ParticipantNumber
 from commands.common import undoing
 from commands.common.context import Context
 from commands.polls.commands.closing import CancelPoll
-from commands.polls.domain.events import PollReworded, meeting_attendance_hook
+from commands.polls.domain.events import PollReworded, meetings_hook
 from commands.polls.domain.records import Correction, HeldMeeting, ListChange, MeetingChange
 from commands.polls.selectors.attendees import get_standing_attendees
 from commands.polls.selectors.records import find_meeting_of
@@ -46,10 +46,10 @@ def correct_meeting(ctx: Context, meeting: HeldMeeting | None, change: MeetingCh
     Raises:
         CommandError: The caller has to say how far a removal reaches, or has added somebody who denies attending.
     """
-    correct = ctx.registry.find_hook(meeting_attendance_hook)
-    if correct is None or meeting is None or not (change.added or change.removed):
+    meetings = ctx.registry.find_hook(meetings_hook)
+    if meetings is None or meeting is None or not (change.added or change.removed):
         return Correction()
-    return correct(ctx, meeting.number, change)
+    return meetings.follow_record(ctx, meeting.number, change)
 
 
 def remove_attendees(ctx: Context, poll: Poll, numbers: Collection[ParticipantNumber]) -> ListChange | None:
