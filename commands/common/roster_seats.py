@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Final
 
 from bot.domain.organizations import identify_organization
+from bot.domain.polls.seats import SeatRule
 from bot.domain.schemas import Seats
 from bot.frozen import frozen
 from bot.i18n import LazyText, Plural, Text, join_and, to_text
@@ -31,7 +32,7 @@ class RosterSeats:
     @property
     def seat_count(self) -> int:
         """The number of votes that they have between them."""
-        return sum(min(len(delegates), self.cap) for delegates in self.delegations)
+        return SeatRule(self.cap).count_seats(map(len, self.delegations))
 
     def split_by_stakeholder(self) -> Mapping[str, RosterSeats]:
         """Return the seats of each stakeholder group that has any, by its name. A seat is in only one."""
