@@ -130,7 +130,7 @@ class SlackMemberEvents:
             interaction,
             "workspace seen",
             interaction.channel_ref,
-            platform_info=PlatformInfo(member_status=MemberStatus(account, is_present)),
+            platform_info=PlatformInfo(member_status=MemberStatus(account, is_present, has_just_changed=True)),
         )
 
     async def _send_request(

@@ -41,7 +41,6 @@ _STATUS_COLUMNS = (
     col(Membership.is_pending_approval),
     DEACTIVATED_MEMBERSHIP_CONDITION,
     col(Membership.has_lost_platform_role),
-    col(Membership.has_lost_channel),
 )
 _STATUS_START = len(PERSON_FIELDS)
 _GROUP_START = _STATUS_START + len(_STATUS_COLUMNS)
@@ -147,8 +146,8 @@ def _read_context(
 
 
 def _make_context(row: Sequence[Any]) -> CallerInfo:
-    pending, is_deactivated, *causes = map(bool, row[_STATUS_START:_GROUP_START])
-    sender: tuple[Any, ...] = (*row[:_STATUS_START], pending, is_deactivated, *causes)
+    pending, is_deactivated, lost_role = map(bool, row[_STATUS_START:_GROUP_START])
+    sender: tuple[Any, ...] = (*row[:_STATUS_START], pending, is_deactivated, lost_role)
     group = row[_GROUP_START:_MEMBERSHIP_START]
     membership = row[_MEMBERSHIP_START:]
     return CallerInfo(

@@ -1,4 +1,4 @@
-"""The votes that members keep after others have removed them, or have taken their role or their channel.
+"""The votes that members keep after they were removed, or have lost their role or their channel.
 
 Otherwise a coordinator could win by sending away those who have yet to vote. `Poll.keeps_removed_voters` says which
 polls these are.
@@ -6,7 +6,7 @@ polls these are.
 
 from collections.abc import Collection
 from datetime import datetime
-from typing import Final
+from typing import Final, NamedTuple
 
 import sqlalchemy as sa
 from sqlmodel import col, func, select
@@ -14,7 +14,13 @@ from sqlmodel import col, func, select
 from bot.ids import ParticipantNumber, PersonId
 from storage.db.base import UtcDateTime
 from storage.db.session import Session
-from storage.groups.tables import SENT_AWAY_AT, WAS_SENT_AWAY_CONDITION, Membership, select_rows_in_person_groups
+from storage.groups.tables import (
+    DEACTIVATED_MEMBERSHIP_CONDITION,
+    SENT_AWAY_AT,
+    WAS_SENT_AWAY_CONDITION,
+    Membership,
+    select_rows_in_person_groups,
+)
 from storage.polls.polls import KEEPS_REMOVED_VOTERS_CONDITION, Poll
 from storage.polls.states import ExclusionReason, PollStatus
 from storage.polls.voter_rolls import NOT_EXCLUDED_CONDITION, RollEntry
@@ -43,10 +49,18 @@ def list_group_ids(session: Session, person_id: PersonId) -> list[int]:
     return list(session.exec(query.distinct()))
 
 
-def count_removed_voters(session: Session, poll: Poll) -> int:
+class SentAwayCount(NamedTuple):
+    """How many of a poll's voters were removed from the group, and how many others lost the chat."""
+
+    removed: int = 0
+    shut_out: int = 0
+
+
+def count_sent_away_voters(session: Session, poll: Poll) -> SentAwayCount:
     """Count the voters who have been sent away since a poll opened, and still count in it."""
+    is_removed = col(Membership.is_removed) | ~DEACTIVATED_MEMBERSHIP_CONDITION
     query = (
-        select(func.count())
+        select(func.count(sa.case((is_removed, 1))), func.count(sa.case((~is_removed, 1))))
         .join_from(RollEntry, Membership, col(Membership.id) == RollEntry.membership_id)
         .where(
             RollEntry.poll_id == poll.id,
@@ -55,7 +69,7 @@ def count_removed_voters(session: Session, poll: Poll) -> int:
             poll.opens_at <= SENT_AWAY_AT,
         )
     )
-    return session.exec(query).one()
+    return SentAwayCount(*session.exec(query).one())
 
 
 def list_removed_person_ids(session: Session, poll: Poll) -> list[PersonId]:

@@ -40,16 +40,15 @@ async def create_group(driver: PlatformDriver, *, with_eve: bool = True) -> None
     await driver.advance(minutes=1)
 
 
-def keeps_open_vote(driver: PlatformDriver, loss: str) -> bool:
-    """Return whether others have ended Eve's access. She may have left a Slack channel herself."""
-    is_shut_out = loss == "lost the channel" and isinstance(driver, DiscordPlatformDriver)
-    return is_shut_out or loss in ("removed", "lost the role")
+def keeps_open_vote(loss: str) -> bool:
+    """Return whether Eve had a vote before she lost her access."""
+    return loss != "not yet approved"
 
 
 async def shut_out_eve(driver: PlatformDriver, loss: str) -> None:
     """Open P-1, end Eve's access, and then add the group's other records."""
     await create_group(driver, with_eve=loss != "not yet approved")
-    question = "Adopt the plan?" if keeps_open_vote(driver, loss) else "Adopt the zebra plan?"
+    question = "Adopt the plan?" if keeps_open_vote(loss) else "Adopt the zebra plan?"
     await driver.run_command("ana", f'poll "{question}" closes:"in 20 days"')
     await driver.advance(minutes=1)
     match loss:
@@ -147,7 +146,7 @@ async def test_nothing_is_read_or_answered_from_outside(driver: PlatformDriver, 
     entry_count = await count_audit_entries(driver)
 
     assert await list_revealing_attempts(driver, "eve") == set()
-    assert await count_audit_entries(driver) == entry_count + keeps_open_vote(driver, loss), "only her vote in P-1"
+    assert await count_audit_entries(driver) == entry_count + keeps_open_vote(loss), "only her vote in P-1"
 
 
 async def test_the_same_attempts_work_for_a_member(driver: PlatformDriver) -> None:

@@ -7,7 +7,7 @@ from commands.community.member_sync.services import presence
 from storage import audit
 from storage.audit_kinds import SyncAudit
 from storage.groups import group_locks
-from storage.members import sync_state
+from storage.members import memberships, sync_state
 from storage.members.memberships import Member
 
 
@@ -22,6 +22,8 @@ def end_lapsed_membership(ctx: Context, member: Member) -> None:
         due_at = max(ctx.now, election.starts_at or ctx.now) + presence.MAX_DEACTIVATION_PERIOD
         presence.END_LAPSED_MEMBERSHIP_JOB.schedule(ctx.tx, member, due_at)
         return
+    # They did not choose to leave, so they keep their vote in a poll that is still open.
+    memberships.get_membership_row(ctx.tx, member.id).has_lost_channel = not member.has_lost_platform_role
     office_changes.end_membership(
         group_ctx, member, presence.log_member_sync_audit_entry(group_ctx, SyncAudit.MEMBERSHIP_EXPIRED, member)
     )

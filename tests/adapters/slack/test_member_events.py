@@ -4,11 +4,13 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from sqlalchemy import update
 
 from adapters.console.simulation import advance_clock
 from adapters.slack.platform import SlackPlatform
 from bot.settings import Settings
 from bot.system import VirtualClock
+from storage.groups.tables import GroupChannel
 from tests.adapters.slack.fake_server import BOT_TOKEN, BOT_USER, FakeMessage, FakeSlack, Json
 from tests.adapters.slack.harness import SlackRig
 from tests.adapters.slack.users import CHANNEL, SlackUser, add_slack_user, set_user_group
@@ -47,26 +49,44 @@ def get_poll_card(slack: FakeSlack, question: str) -> FakeMessage:
     return next(message for message in messages if "Proposed by" in message.block_text)
 
 
-async def test_leaving_revokes_voting_only_in_private_channels(
+async def test_leaving_a_private_channel_revokes_access_but_no_open_vote(
     slack: FakeSlack, rig: SlackRig, voters: tuple[SlackUser, SlackUser, SlackUser]
 ) -> None:
     _, _, eve = voters
     card = get_poll_card(slack, "Adopt?")
+
+    async def can_read() -> bool:
+        return "no longer in the channel" not in (await eve.run_command("member list", f"D{eve.id}")).block_text
+
     left: Json = {"type": "member_left_channel", "channel": CHANNEL, "channel_type": "C"}
     await send_event(rig, eve, **left)
-    assert read_turnout(card.block_text) == (0, 3)
+    assert await can_read()
     slack.private_channels = {CHANNEL}  # The event's channel type is not reliable.
     await send_event(rig, eve, **left)
-    assert read_turnout(card.block_text) == (0, 2)
-    assert "You are no longer in the channel for Tea." in (await eve.click_button("Yes", card)).block_text
-    await send_event(rig, eve, **left | {"type": "member_joined_channel"})
+    assert not await can_read()
     assert read_turnout(card.block_text) == (0, 3)
     assert "You voted *Yes*." in (await eve.click_button("Yes", card)).block_text
+    await send_event(rig, eve, **left | {"type": "member_joined_channel"})
+    assert await can_read()
     deactivated = {**slack.users[eve.id], "deleted": True}
     await send_event(rig, eve, type="user_change", user=deactivated)
-    assert "no longer in the channel" in (await eve.click_button("No", card)).block_text
+    assert not await can_read()
     await send_event(rig, eve, type="user_change", user={**deactivated, "deleted": False})
-    assert "Your vote has been changed to *No*" in (await eve.click_button("No", card)).block_text
+    assert await can_read()
+
+
+async def test_a_kick_just_after_a_poll_opens_takes_no_vote(
+    slack: FakeSlack, rig: SlackRig, voters: tuple[SlackUser, SlackUser, SlackUser]
+) -> None:
+    """The last sync is older than the poll, but the event shows that she had the channel when the poll opened."""
+    ana, _, eve = voters
+    slack.private_channels = {CHANNEL}
+    await rig.app.store.write(lambda tx: tx.exec(update(GroupChannel).values(checked_at=rig.app.clock.now())))
+    await wait_for_card_edits(rig)
+    await ana.run_command('poll open "Sell the hall?"')
+    await send_event(rig, eve, type="member_left_channel", channel=CHANNEL, channel_type="G")
+
+    assert "You voted *No*." in (await eve.run_command("vote P-2 no", f"D{eve.id}")).block_text
 
 
 async def test_channel_id_change_keeps_group_cards_and_buttons(
@@ -83,7 +103,7 @@ async def test_channel_id_change_keeps_group_cards_and_buttons(
     assert "You voted *Yes*." in (await ben.click_button("Yes", card)).block_text
     await wait_for_card_edits(rig)
     assert read_turnout(card.block_text) == (2, 3)
-    assert "no longer in the channel" in (await eve.click_button("No", card)).block_text, (
+    assert "no longer in the channel" in (await eve.run_command("member list", f"D{eve.id}")).block_text, (
         "the id change does not restore her access"
     )
     await send_event(rig, eve, type="member_joined_channel", channel=NEW_CHANNEL, channel_type="G")

@@ -11,48 +11,71 @@ from tests.support.scenarios.groups import GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
 
 MEMBER_NAMES = ("ana", "ben", "cleo", "dan", "eve", "fay", "gil", "hana")
+LEAVE = "/member leave confirmed:yes"
 LEFT_CHANNEL_MESSAGE = "You are no longer in the channel for Tea."
 
 
-@pytest.mark.postgres
-async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) -> None:
+async def test_leaving_the_group_lowers_the_quorum_and_keeps_the_ballot(world: World) -> None:
     ana, ben, cleo, dan, eve, fay, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
-    await ana.send('/action add "Minutes" who:@eve due:friday')
     card = (await ana.send('/poll "Adopt?" quorum:2/3')).get_post()
     assert read_turnout(card) == (0, 8)
     assert "at least 6 members" in card
     await eve.click("Yes", on="P-1")
-    assert not (await eve.leave_workspace()).posts, "she has voted"
-    card = (await ben.leave_workspace()).get_post()
+    assert not (await eve.send(LEAVE)).posts, "she has voted"
+    card = (await ben.send(LEAVE)).get_post()
     assert read_turnout(card) == (1, 7)
     assert "at least 5 members" in card
-    await cleo.leave_workspace()
-    card = (await dan.leave_workspace()).get_post()
+    await cleo.send(LEAVE)
+    card = (await dan.send(LEAVE)).get_post()
     assert read_turnout(card) == (1, 5)
     assert "at least 4 members" in card
-    assert not (await fay.leave_workspace()).posts, "a poll needs at least two thirds of what it needed at first"
-
-    for rejected in (
-        await eve.click("No", on="P-1", expect="refusal"),
-        await eve.send_dm("/poll list", expect="refusal"),
-        await eve.send("/join", expect="refusal"),
-    ):
-        assert rejected.text == LEFT_CHANNEL_MESSAGE
-    inbox = (await eve.send_dm("/inbox")).text
-    assert LEFT_CHANNEL_MESSAGE in inbox
-    assert "Adopt?" not in inbox
+    assert not (await fay.send(LEAVE)).posts, "a poll needs at least two thirds of what it needed at first"
     assert "5 members left during the vote." in (await ana.click("Details", on="P-1")).text
 
-    card = (await dan.rejoin_workspace()).get_post()
-    assert read_turnout(card) == (1, 6)
-    assert "at least 4 members" in card
-    assert read_turnout((await dan.click("No", on="P-1")).get_post()) == (2, 6)
-    await eve.rejoin_workspace()
-    assert "Your vote has been changed to No." in (await eve.click("No", on="P-1")).text
-    assert (await list_audit_kinds(world, "#5"))[-2:] == [
-        "sync.member_deactivated",
-        "sync.member_reactivated",
+
+@pytest.mark.postgres
+async def test_losing_the_chat_keeps_the_vote_in_open_proposals_and_nothing_else(world: World) -> None:
+    ana, ben, cleo, dan, eve, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
+    await ana.send('/poll "Adopt?" quorum:2/3')
+    await ana.send('/poll "Where?" Lima, Oslo')
+    for member in (ben, cleo, dan, eve):
+        await member.leave_workspace()
+    await ana.send('/poll "Publish?"')
+
+    details = (await ana.click("Details", on="P-1")).text
+    assert read_turnout(details) == (0, 8)
+    assert "They can still vote in P-1 “Adopt?”" in (await ana.send("/inbox")).text
+    inbox = (await eve.send_dm("/inbox")).text
+    assert [text in inbox for text in (LEFT_CHANNEL_MESSAGE, "Adopt?", "Where?", "Publish?")] == [
+        True,
+        True,
+        False,
+        False,
     ]
+    await eve.send_dm("/vote P-1 no")
+    for line in ("/vote P-2 Lima", "/vote P-3 no", "/poll list", "/join"):
+        assert (await eve.send_dm(line, expect="refusal")).text.startswith(LEFT_CHANNEL_MESSAGE)
+
+    await eve.rejoin_workspace()
+    await eve.send("/vote P-2 Lima")
+    assert (await list_audit_kinds(world, "#5"))[-2:] == ["sync.member_deactivated", "sync.member_reactivated"]
+    await world.advance(days=20)
+    result = (await ana.send("/poll P-1")).text
+    assert "3 voters lost access to the group’s chat during the vote." in result
+    assert "removed" not in result
+
+
+async def test_whoever_lost_the_chat_gives_up_her_votes_only_by_leaving_the_group(world: World) -> None:
+    ana, ben, cleo, *_ = await create_group(world, members=dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
+    await ana.send('/poll "Adopt?" "in 40 days"')
+    for member in (ben, cleo):
+        await member.leave_workspace()
+
+    assert read_turnout((await ben.send_dm(LEAVE)).get_post()) == (0, 7)
+    await ben.send_dm("/vote P-1 no", expect="refusal")
+    await world.advance(days=35)
+    assert "cleo" not in (await ana.send("/member list")).text, "her membership has lapsed"
+    await cleo.send_dm("/vote P-1 no")
 
 
 async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quorum_floor(
@@ -66,8 +89,8 @@ async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quo
     assert read_turnout(card) == (0, 8)
     assert "at least 7 members" in card
     await ana.click("Yes")
-    await ben.leave_workspace()
-    await cleo.send("/member leave confirmed:yes")
+    await ben.send(LEAVE)
+    await cleo.send(LEAVE)
     await dan.send_dm("/privacy erase", expect="prompt")
     await dan.click("Erase my data")
     await ana.send('/member remove @eve "Left the ministry"')
@@ -131,9 +154,9 @@ async def test_facilitators_act_as_coordinators_while_none_is_present(world: Wor
 
 async def test_departed_member_cannot_read_the_group_through_its_channel(world: World) -> None:
     ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": GOVERNMENT})
-    await ana.send('/poll "Adopt?"')
+    await ana.send('/poll "Adopt?" Green, Black')
     await ben.leave_workspace()
-    assert (await ben.send("/poll show P-1", expect="refusal")).text == LEFT_CHANNEL_MESSAGE
+    assert (await ben.send("/poll show P-1", expect="refusal")).text.startswith(LEFT_CHANNEL_MESSAGE)
     await ben.rejoin_workspace()
     assert "Adopt?" in (await ben.send("/poll show P-1")).text
 

@@ -70,16 +70,12 @@ async def test_charter_can_require_a_supermajority_for_a_recall(world: World) ->
     assert await list_holders(world) == {"ana"}
 
 
-async def test_a_member_outside_the_chat_is_not_counted_until_they_return(
-    world: World, steering_group: list[Actor]
-) -> None:
+async def test_a_member_who_lost_the_chat_votes_in_a_recall(world: World, steering_group: list[Actor]) -> None:
     _, ben, *_, gus = steering_group
     await gus.leave_workspace()
-    assert "is not an active member" in await read_refusal(ben, "/member recall @ana by:@gus")
     await ben.send("/member recall @ana")
-    assert "gus" not in await list_roll(world, "P-2")
-    await gus.rejoin_workspace()
-    await gus.send("/vote P-2 yes")
+    assert "gus" in await list_roll(world, "P-2")
+    await gus.send_dm("/vote P-2 yes")
 
 
 async def test_recalled_holder_can_be_appointed_under_a_new_account(world: World, steering_group: list[Actor]) -> None:

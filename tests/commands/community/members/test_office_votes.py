@@ -135,17 +135,14 @@ async def test_unlinking_a_platform_role_keeps_an_elected_office(world: World, s
     assert await list_positions(world) == before
 
 
-async def test_departed_members_are_not_counted_but_can_vote_on_return(
-    world: World, steering_group: list[Actor]
-) -> None:
+async def test_only_members_who_left_the_group_are_not_counted(world: World, steering_group: list[Actor]) -> None:
     _ana, ben, chi, dan, *_ = steering_group
     await chi.send("/member leave")
     await dan.leave_workspace()
     card = (await ben.send("/member recall @ana")).get_post()
-    assert read_turnout(card) == (0, 5)
+    assert read_turnout(card) == (0, 6)
     assert "at least 3 members" in card
-    await dan.rejoin_workspace()
-    await dan.send("/vote P-2 yes")
+    await dan.send_dm("/vote P-2 yes")
     assert await list_roll(world, "P-2") == set(STEERING_NAMES) - {"chi"}
 
 
