@@ -18,6 +18,7 @@ from storage.account.notifications import NotifiedItem
 from storage.audit import AuditEntry, make_personal_text_expression
 from storage.db.base import (
     Model,
+    OnUndo,
     RetainedText,
     datetime_column,
     enum_column,
@@ -50,6 +51,7 @@ class ChangeNotice(Model, table=True):
     """One person's notice of the audit entry `seq`, which says what happened, who did it and why."""
 
     __tablename__ = "change_notice"
+    __undo__ = OnUndo.RESTORE_IF_UNCHANGED
 
     person_id: PersonId = personal_column(
         Text("notifications of changes that affect you"), foreign_key="person.id", primary_key=True, sa_type=sa.Integer

@@ -8,7 +8,7 @@ from sqlmodel import Field, col, delete, select
 from bot.addresses import AccountRef
 from bot.contracts.auth import EMAIL_CHANGE_REVERT_PERIOD
 from bot.i18n import Text
-from storage.db.base import Model, account_column, datetime_column
+from storage.db.base import Model, OnUndo, account_column, datetime_column
 from storage.db.session import Session
 from storage.engine.outbox import IS_CARD_CONDITION, OutboxEntry
 
@@ -20,6 +20,7 @@ class EmailChange(Model, table=True):
     """One change. Ids increase, so they order the changes of an account."""
 
     __tablename__ = "email_change"
+    __undo__ = OnUndo.FORBID
 
     id: int = Field(default=None, primary_key=True)
     key: str = Field(unique=True)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Iterable
 from sqlmodel import Field
 
 from bot.addresses import AccountRef, to_canonical_mailbox
-from storage.db.base import Model, RetainedText
+from storage.db.base import Model, OnUndo, RetainedText
 from storage.db.cipher import decrypt_text, encrypt_text
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
@@ -24,6 +24,7 @@ class ErasedAccount(Model, table=True):
     """
 
     __tablename__ = "erased_account"
+    __undo__ = OnUndo.FORBID
 
     hash: RetainedText = Field(primary_key=True)
 
@@ -32,6 +33,7 @@ class ErasureSecret(Model, table=True):
     """The key of the server's hashes: a single row, added when the first person is erased."""
 
     __tablename__ = "erasure_secret"
+    __undo__ = OnUndo.FORBID
 
     id: int = Field(primary_key=True)
     secret: RetainedText
@@ -41,6 +43,7 @@ class GroupErasureMarker(Model, table=True):
     """The hexadecimal HMAC-SHA256 of an account or a mailbox of somebody who was erased from a group."""
 
     __tablename__ = "group_erasure_marker"
+    __undo__ = OnUndo.FORBID
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     hash: RetainedText = Field(primary_key=True)
@@ -50,6 +53,7 @@ class GroupErasureSecret(Model, table=True):
     """The key of a group's markers. It is encrypted, so that a copy of the database confirms no guessed address."""
 
     __tablename__ = "group_erasure_secret"
+    __undo__ = OnUndo.FORBID
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     encrypted_secret: RetainedText

@@ -8,7 +8,7 @@ from sqlmodel import Field, col, delete
 from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import UserLocale
 from bot.i18n import Text
-from storage.db.base import Model, RetainedText, account_column, datetime_column, personal_column
+from storage.db.base import Model, OnUndo, RetainedText, account_column, datetime_column, personal_column
 from storage.db.session import Session
 from storage.engine import outbox
 
@@ -20,6 +20,7 @@ class LinkReceipt(Model, table=True):
     """An unsent receipt. It is deleted when it is sent, so that no lasting record dates a secret vote."""
 
     __tablename__ = "link_receipt"
+    __undo__ = OnUndo.FORBID
 
     key: RetainedText = Field(primary_key=True)
     account: AccountRef = account_column(Text("emails that are waiting to be sent to you"), index=True)

@@ -12,7 +12,15 @@ from sqlmodel import Field, col, select
 from bot.addresses import AccountRef, ChannelRef
 from bot.i18n import Text
 from bot.ids import ParticipantNumber, PersonId
-from storage.db.base import Model, account_column, address_column, datetime_column, participant_key, personal_column
+from storage.db.base import (
+    Model,
+    OnUndo,
+    account_column,
+    address_column,
+    datetime_column,
+    participant_key,
+    personal_column,
+)
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine.outbox import OutboxEntry, OutboxState
@@ -23,6 +31,7 @@ class LinkCode(Model, table=True):
     """A person's only link code. `account` requested it."""
 
     __tablename__ = "link_code"
+    __undo__ = OnUndo.FORBID
 
     person_id: PersonId = personal_column(
         Text("code for linking an account"), foreign_key="person.id", primary_key=True, sa_type=sa.Integer
@@ -36,6 +45,7 @@ class LinkAttempt(Model, table=True):
     """The number of consecutive wrong codes from an account, and the time of the last one."""
 
     __tablename__ = "link_attempt"
+    __undo__ = OnUndo.FORBID
 
     account: AccountRef = account_column(Text("failed attempts to link an account"), primary_key=True)
     failure_count: int
@@ -46,6 +56,7 @@ class LinkedAccount(Model, table=True):
     """An account that was linked with a code from `issuer_account`. `name` is its person's former name."""
 
     __tablename__ = "linked_account"
+    __undo__ = OnUndo.FORBID
 
     account: AccountRef = account_column(Text("linked accounts"), primary_key=True)
     issuer_account: AccountRef = address_column(AccountRef)
@@ -56,6 +67,7 @@ class LinkedParticipant(Model, table=True):
     """A group membership that an account brought along when it was linked. Unlinking takes it away again."""
 
     __tablename__ = "linked_participant"
+    __undo__ = OnUndo.FORBID
     __table_args__ = (participant_key("number"),)
 
     account: AccountRef = account_column(

@@ -7,7 +7,7 @@ from typing import Final
 from sqlmodel import Field, col, select
 
 from bot.addresses import AccountRef
-from storage.db.base import Model, RetainedText, datetime_column
+from storage.db.base import Model, OnUndo, RetainedText, datetime_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
@@ -21,6 +21,7 @@ class Revocation(Model, table=True):
     """
 
     __tablename__ = "revocation"
+    __undo__ = OnUndo.FORBID
 
     account_hash: RetainedText = Field(primary_key=True)
     includes_sessions: bool = Field(primary_key=True)

@@ -1,7 +1,7 @@
 """Saving the earlier and later values of the rows that a command writes, and putting the earlier ones back.
 
 `RowRecorder` sees every statement of its session, those of a flush too, and reads the rows that it is about to change.
-`storage.engine.saved_changes` keeps the result for **Undo**. Tables are restored unless they are listed here.
+`storage.engine.saved_changes` keeps the result for **Undo**. Each table's `OnUndo` says whether it is saved.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -13,7 +13,7 @@ import sqlalchemy as sa
 from sqlalchemy.dialects import sqlite
 
 from storage.db import row_changes
-from storage.db.base import get_model_for_table, metadata
+from storage.db.base import OnUndo, get_model_for_table, metadata
 from storage.db.session import Session
 
 Values = dict[str, str | int | None]
@@ -21,27 +21,12 @@ Values = dict[str, str | int | None]
 _Row = Mapping[str, Any]
 _Key = tuple[Any, ...]
 
-_KEPT_TABLES: Final = frozenset(
-    """
-    audit_entry personal_value short_id_counter handled_request draft saved_change outbox notification notified_item
-    channel
-    """.split()
-)
-"""Logs, counters, and the record of what was sent. Undo leaves them alone."""
 _KEPT_COLUMNS: Final = frozenset(("audit_seq", "audit_hash", "last_entry_at"))
 """The head of a group's log."""
 _REVISION_COLUMNS: Final = frozenset(("calendar_sequence", "event_revision"))
 """Calendars ignore a change with a lower number (RFC 5545, 3.8.7.4), so Undo increases these."""
 _UNCOMPARED_COLUMNS: Final = _REVISION_COLUMNS | {"changed_at"}
 """They only say that something has changed, which the other columns and the log show more exactly."""
-_BACKGROUND_TABLES: Final = frozenset(("job", "change_notice"))
-"""They change within minutes of most commands. A row that has changed again is skipped, and does not prevent Undo."""
-_FORBIDDEN_TABLES: Final = frozenset(
-    """
-    person account vault api_token webhook charter poll_secret secret_ballot secret_voter secret_fingerprint
-    """.split()
-)
-"""Accounts, secrets and versions of rules are never copied. Nor are audited rows, apart from these two cases:"""
 _TURN_ROLE_COLUMNS: Final = frozenset(("temporary_role", "temporary_role_until"))
 _UNOPENED_POLL_STATES: Final = frozenset(("scheduled", "cancelled"))
 _SQLITE: Final = sqlite.dialect()
@@ -112,15 +97,17 @@ class RowRecorder:
             self._before[table].setdefault(tuple(key), None)
 
     def _find_recorded_table(self, statement: Any) -> sa.Table | None:
-        if not statement.is_dml or self.is_paused or self.fault or statement.table.name in _KEPT_TABLES:
+        if not statement.is_dml or self.is_paused or self.fault:
             return None
-        name = statement.table.name
+        table = metadata.tables[statement.table.name]
+        if table.info["undo"] is OnUndo.KEEP:
+            return None
         if statement.is_update and (assigned := _list_assigned_names(statement)) and assigned <= _KEPT_COLUMNS:
             return None
-        if name in _FORBIDDEN_TABLES or (name in row_changes.AUDITED_TABLES and name not in ("poll", "membership")):
-            self.fault = f"{name} is written"
+        if table.info["undo"] is OnUndo.FORBID:
+            self.fault = f"{table.name} is written"
             return None
-        return metadata.tables[name]
+        return table
 
     def _list_inserted(self, statement: Any, params: Sequence[_Row]) -> Sequence[_Row]:
         if statement.select is not None:
@@ -223,6 +210,7 @@ def _compare(table: sa.Table, key: _Key, old: _Row | None, new: _Row | None) -> 
 
 
 def _is_restorable(row: SavedRow, old: _Row | None, new: _Row | None) -> bool:
+    """Return False for an audited row, unless only a turn's role has changed, or it is a poll that never opened."""
     audited = row_changes.AUDITED_TABLES.get(row.table_name)
     if audited is None or (old and new and {*audited.list_affected_names(row.after or ())} <= _TURN_ROLE_COLUMNS):
         return True
@@ -282,7 +270,7 @@ def _select_unchanged(session: Session, table: sa.Table, rows: Iterable[SavedRow
             is_unchanged = all(current[name] == expected[name] for name in expected.keys() - _UNCOMPARED_COLUMNS)
         if is_unchanged:
             yield row
-        elif table.name not in _BACKGROUND_TABLES:
+        elif table.info["undo"] is not OnUndo.RESTORE_IF_UNCHANGED:
             raise RowConflictError
 
 

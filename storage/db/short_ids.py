@@ -2,7 +2,7 @@
 
 from sqlmodel import Field
 
-from storage.db.base import Model, RetainedText
+from storage.db.base import Model, OnUndo, RetainedText
 from storage.db.session import Session
 from storage.db.upsert import insert_or_increment, upsert
 
@@ -14,6 +14,7 @@ class ShortIdCounter(Model, table=True):
     """The last number given to an entity of one kind in one group."""
 
     __tablename__ = "short_id_counter"
+    __undo__ = OnUndo.KEEP
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     kind: RetainedText = Field(primary_key=True)

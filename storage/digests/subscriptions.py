@@ -8,7 +8,7 @@ from sqlmodel import Field, col, delete, select
 from bot.domain.members import GroupStatus
 from bot.i18n import Text
 from bot.ids import PersonId
-from storage.db.base import Model, personal_column
+from storage.db.base import Model, OnUndo, personal_column
 from storage.db.session import Session
 from storage.digests.schedules import DigestIssue, DigestSchedule, ScheduleAudience
 from storage.groups.tables import (
@@ -27,6 +27,7 @@ class DigestSubscription(Model, table=True):
     """One person's choice whether to receive one group's digest."""
 
     __tablename__ = "digest_subscription"
+    __undo__ = OnUndo.RESTORE
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     person_id: PersonId = personal_column(

@@ -18,7 +18,7 @@ from bot.frozen import frozen
 from storage import audit
 from storage.account.planner_jobs import NOTIFICATION_PLANNING_BATCH_JOB, NOTIFICATION_PLANNING_JOB
 from storage.db import saved_rows
-from storage.db.base import Model, RetainedText, datetime_column, get_table, list_parent_keys, metadata
+from storage.db.base import Model, OnUndo, RetainedText, datetime_column, get_table, list_parent_keys, metadata
 from storage.db.database import get_latest_schema_version
 from storage.db.saved_rows import SavedRow
 from storage.db.session import Session
@@ -40,6 +40,7 @@ class StoredChange(Model, table=True):
     """A `SavedChange`. One that concerns several groups has a row for each, and is void once any is deleted."""
 
     __tablename__ = "saved_change"
+    __undo__ = OnUndo.KEEP
 
     key: RetainedText = Field(primary_key=True)
     group_id: int = Field(foreign_key="group.id", primary_key=True, index=True)

@@ -14,6 +14,7 @@ from sqlmodel import Field, col, select, update
 from bot.ports.queues import JobDeclaration, QueuePriority, ScheduledJob
 from storage.db.base import (
     Model,
+    OnUndo,
     RetainedText,
     datetime_column,
     get_table,
@@ -33,6 +34,7 @@ class JobEntry(Model, table=True):
     """A scheduled job. `kind` is its `Job.kind`, and `subject` the key of the entity that it acts on."""
 
     __tablename__ = "job"
+    __undo__ = OnUndo.RESTORE_IF_UNCHANGED
     __table_args__ = (
         sa.UniqueConstraint("kind", "subject", "due_at"),
         sa.Index("ix_job_queue", "priority", "available_at", "id"),

@@ -14,7 +14,7 @@ from bot.contracts.auth import AuthLevel
 from bot.i18n import Text
 from bot.ids import PersonId
 from bot.ports.store import TokenGrant
-from storage.db.base import Model, account_column, datetime_column, enum_column
+from storage.db.base import Model, OnUndo, account_column, datetime_column, enum_column
 from storage.db.session import Session
 from storage.groups.tables import Account
 
@@ -30,6 +30,7 @@ class ApiToken(Model, table=True):
     """An API token."""
 
     __tablename__ = "api_token"
+    __undo__ = OnUndo.FORBID
 
     key: str = Field(primary_key=True)
     account: AccountRef = account_column(Text("API tokens"), index=True)

@@ -15,6 +15,7 @@ from bot.i18n import Text
 from bot.ids import MembershipId, ParticipantNumber, PersonId
 from storage.db.base import (
     Model,
+    OnUndo,
     datetime_column,
     personal_column,
 )
@@ -32,6 +33,7 @@ class Absence(Model, table=True):
     """A period for which a member has said that they are away. Those of one membership never overlap."""
 
     __tablename__ = "absence"
+    __undo__ = OnUndo.RESTORE
     __table_args__ = (sa.Index("ix_absence_end", "membership_id", "ends_at"),)
 
     id: int = Field(default=None, primary_key=True)

@@ -11,7 +11,7 @@ from sqlmodel import Field, col, delete, func, select
 from bot.domain.invitations import MAX_EMAILS, MAX_EMAILS_OUTSIDE_RESERVE, EmailAllowance
 from bot.domain.members import InvitationStatus, JoinMethod
 from bot.ids import MembershipId, PersonId
-from storage.db.base import Model, RetainedText, datetime_column
+from storage.db.base import Model, OnUndo, RetainedText, datetime_column
 from storage.db.session import Session
 from storage.groups.tables import (
     HAS_ACCOUNT_CONDITION,
@@ -88,6 +88,7 @@ class InviteeEmail(Model, table=True):
     """
 
     __tablename__ = "invitee_email"
+    __undo__ = OnUndo.FORBID
 
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(foreign_key="group.id", index=True)

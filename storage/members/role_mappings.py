@@ -8,7 +8,7 @@ from sqlmodel import Field, Relationship, col, func, select
 
 from bot.addresses import ChannelRef
 from bot.domain.members import Role
-from storage.db.base import Model, RetainedText, address_column, datetime_column, enum_column
+from storage.db.base import Model, OnUndo, RetainedText, address_column, datetime_column, enum_column
 from storage.db.session import Session
 from storage.groups.tables import (
     ACTIVE_MEMBERSHIP_CONDITION,
@@ -23,6 +23,7 @@ class RoleMapping(Model, table=True):
     """A role mapping, from a role or user group in a workspace to a stakeholder group or a role."""
 
     __tablename__ = "role_mapping"
+    __undo__ = OnUndo.RESTORE
     __table_args__ = (sa.UniqueConstraint("group_id", "platform_role_id"),)
 
     id: int = Field(default=None, primary_key=True)

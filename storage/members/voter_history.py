@@ -8,7 +8,7 @@ from sqlmodel import Field, col
 from bot.domain.members import OFFICE_VOTE_ELIGIBILITY_LEAD_TIME, Role
 from bot.i18n import Text
 from bot.ids import MembershipId
-from storage.db.base import Model, UtcDateTime, datetime_column, get_table, personal_column
+from storage.db.base import Model, OnUndo, UtcDateTime, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.groups.tables import Membership
 
@@ -17,6 +17,7 @@ class VoterHistory(Model, table=True):
     """The state of a membership immediately before it changed at `changed_at`."""
 
     __tablename__ = "voter_history"
+    __undo__ = OnUndo.RESTORE
 
     id: int = Field(default=None, primary_key=True)
     membership_id: MembershipId = personal_column(

@@ -14,7 +14,7 @@ from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from storage.account.delivery_log import DeliveryLogEntry
 from storage.account.notifications import NotifiedItem
-from storage.db.base import Model, datetime_column, enum_column, participant_key, personal_column
+from storage.db.base import Model, OnUndo, datetime_column, enum_column, participant_key, personal_column
 from storage.db.cipher import decrypt_text, encrypt_text
 from storage.db.session import Session
 from storage.engine.outbox import IS_UNSENT_CONDITION, OutboxEntry
@@ -34,6 +34,7 @@ class Nomination(Model, table=True):
     """One member's proposal that another should stand. The nominee becomes a `Candidate` only by accepting."""
 
     __tablename__ = "nomination"
+    __undo__ = OnUndo.FORBID
     __table_args__ = (participant_key("nominee_number"),)
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)

@@ -5,7 +5,7 @@ from sqlmodel import Field, col
 
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
-from storage.db.base import Model, participant_key, personal_column
+from storage.db.base import Model, OnUndo, participant_key, personal_column
 from storage.db.session import Session
 from storage.groups.modules import select_records
 
@@ -14,6 +14,7 @@ class InterestStatement(Model, table=True):
     """A participant's current statement of interest."""
 
     __tablename__ = "interest_statement"
+    __undo__ = OnUndo.RESTORE
     __table_args__ = (participant_key("author_number"),)
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)

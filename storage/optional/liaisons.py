@@ -20,6 +20,7 @@ from bot.ids import EntityTitle, ParticipantNumber, PersonId
 from storage.db.base import (
     EPOCH,
     Model,
+    OnUndo,
     RetainedText,
     datetime_column,
     enum_column,
@@ -80,6 +81,7 @@ class LiaisonRequest(Model, table=True):
     """A request from one group to another, or an offer to all related groups. It is due in the sender's time zone."""
 
     __tablename__ = "liaison_request"
+    __undo__ = OnUndo.RESTORE
     __table_args__ = (
         participant_key("helper_number", group_column="sender_group_id"),
         participant_key("claimant_number", group_column="assigned_group_id"),
@@ -123,6 +125,7 @@ class LiaisonSide(Model, table=True):
     """A request as one of its parties knows it. Commands act on the side of the caller's group."""
 
     __tablename__ = "liaison_side"
+    __undo__ = OnUndo.RESTORE
     __table_args__ = (
         sa.UniqueConstraint("group_id", "number"),
         sa.Index("ix_liaison_side_open", "group_id", "is_open", "changed_at"),
@@ -176,6 +179,7 @@ class LiaisonEvent(Model, table=True):
     """An action of the group `group_id` on a request. `to_group_id` is the group that holds the request afterwards."""
 
     __tablename__ = "liaison_event"
+    __undo__ = OnUndo.RESTORE
 
     id: int = Field(default=None, primary_key=True)
     request_id: int = Field(foreign_key="liaison_request.id", index=True)

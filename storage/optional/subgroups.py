@@ -14,7 +14,7 @@ from sqlmodel import Field, Relationship, col, func, select
 
 from bot.domain.members import GroupProfile, GroupStatus
 from bot.frozen import frozen
-from storage.db.base import Model, RetainedText, datetime_column, enum_column, get_relationship
+from storage.db.base import Model, OnUndo, RetainedText, datetime_column, enum_column, get_relationship
 from storage.db.session import Session
 from storage.groups.modules import select_records
 from storage.groups.tables import IS_COORDINATOR_CONDITION, Group, Membership
@@ -34,6 +34,7 @@ class ParentLink(Model, table=True):
     """A proposed, current or former link from a subgroup to a parent group. Its dates are in the parent's time zone."""
 
     __tablename__ = "parent_link"
+    __undo__ = OnUndo.RESTORE
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     parent_id: int = Field(foreign_key="group.id", primary_key=True, index=True)

@@ -8,7 +8,7 @@ from sqlmodel import Field, col, select
 
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
-from storage.db.base import Model, get_table, participant_key, personal_column
+from storage.db.base import Model, OnUndo, get_table, participant_key, personal_column
 from storage.db.row_changes import audit_table, delete_rows, insert_rows
 from storage.db.session import Session
 
@@ -20,6 +20,7 @@ class Agreement(Model, table=True):
     """
 
     __tablename__ = "agreement"
+    __undo__ = OnUndo.FORBID
 
     poll_id: int = Field(default=None, foreign_key="poll.id", primary_key=True)
     agreed_on: date
@@ -38,6 +39,7 @@ class AgreementAttendee(Model, table=True):
     """A participant whom a record lists as present."""
 
     __tablename__ = "agreement_attendee"
+    __undo__ = OnUndo.FORBID
     __table_args__ = (participant_key("participant_number"),)
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)

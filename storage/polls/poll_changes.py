@@ -14,6 +14,7 @@ from storage.audit import AuditEntry, make_personal_text_expression
 from storage.audit_kinds import BallotAudit
 from storage.db.base import (
     Model,
+    OnUndo,
     enum_column,
     json_column,
     map_expression,
@@ -31,6 +32,7 @@ class PollChange(Model, table=True):
     """An announced change. Its time and its texts are those of the audit entry `seq`."""
 
     __tablename__ = "poll_change"
+    __undo__ = OnUndo.RESTORE
     __table_args__ = (participant_key("actor_number"),)
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)

@@ -7,7 +7,7 @@ from sqlmodel import Field, col, select
 from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.dates.series import Series
-from storage.db.base import Model, RetainedText, copy_row, datetime_column, series_column
+from storage.db.base import Model, OnUndo, RetainedText, copy_row, datetime_column, series_column
 from storage.db.session import Session
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -18,6 +18,7 @@ class PollRecurrence(Model, table=True):
     """The series to which a poll belongs, and its time zone."""
 
     __tablename__ = "poll_recurrence"
+    __undo__ = OnUndo.RESTORE
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
     series_id: int = Field(foreign_key="poll.id", index=True)

@@ -18,6 +18,7 @@ from bot.i18n import Text
 from bot.ids import EntityTitle, ParticipantNumber, PersonId
 from storage.db.base import (
     Model,
+    OnUndo,
     RetainedText,
     datetime_column,
     enum_column,
@@ -98,6 +99,7 @@ class TurnAssignment(Model, table=True):
     """The assignment of a participant to a turn, past or present."""
 
     __tablename__ = "turn_assignment"
+    __undo__ = OnUndo.RESTORE
     __table_args__ = (participant_key("participant_number"),)
 
     id: int = Field(default=None, primary_key=True)
@@ -140,6 +142,7 @@ class Turn(Model, table=True):
     """One period of a rotation, with those who serve in it."""
 
     __tablename__ = "turn"
+    __undo__ = OnUndo.RESTORE
     __table_args__ = (
         sa.UniqueConstraint("group_id", "number"),
         participant_key("backup_number"),

@@ -11,7 +11,7 @@ from bot.domain.members import GroupStatus
 from bot.i18n import Text
 from bot.ids import PersonId
 from storage.audit import AuditEntry
-from storage.db.base import Model, datetime_column, personal_column
+from storage.db.base import Model, OnUndo, datetime_column, personal_column
 from storage.db.session import Session
 from storage.engine.scheduled_jobs import JobType
 from storage.groups.tables import (
@@ -32,6 +32,7 @@ class RetentionCountdown(Model, table=True):
     """The countdown to a person's erasure, or their request to keep their data."""
 
     __tablename__ = "retention_countdown"
+    __undo__ = OnUndo.FORBID
 
     person_id: PersonId = personal_column(
         Text("notices that your data will be erased"), foreign_key="person.id", primary_key=True, sa_type=sa.Integer

@@ -10,7 +10,7 @@ from sqlmodel import Field, col, select
 
 from bot.ids import ParticipantNumber
 from storage.audit import AuditEntry, make_personal_text_expression
-from storage.db.base import Model
+from storage.db.base import Model, OnUndo
 from storage.db.session import Session
 from storage.members.memberships import make_participant_name_expression
 
@@ -19,6 +19,7 @@ class MinuteNote(Model, table=True):
     """A note in the minutes. Users refer to it by its position among the meeting's notes, so a struck one stays."""
 
     __tablename__ = "minute_note"
+    __undo__ = OnUndo.RESTORE
 
     meeting_id: int = Field(foreign_key="meeting.id", primary_key=True)
     seq: int = Field(primary_key=True)

@@ -7,7 +7,7 @@ from sqlmodel import Field, col, func, select
 
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
-from storage.db.base import Model, participant_key, participant_relationship, personal_column
+from storage.db.base import Model, OnUndo, participant_key, participant_relationship, personal_column
 from storage.db.session import Session
 from storage.groups.tables import Membership, Participant, StakeholderGroup
 from storage.members.memberships import load_latest_membership, select_latest_membership_id
@@ -18,6 +18,7 @@ class Speech(Model, table=True):
     """A request to speak. Earlier requests have lower ids, and one that is withdrawn is deleted."""
 
     __tablename__ = "speech"
+    __undo__ = OnUndo.RESTORE
     __table_args__ = (participant_key("speaker_number"),)
 
     id: int = Field(default=None, primary_key=True)
