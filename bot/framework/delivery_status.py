@@ -15,7 +15,7 @@ from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
 from bot.contracts.interactions import CapabilityRegistry, Reply
 from bot.delivery_failures import RECOVERABLE_DELIVERY_FAILURES, DeliveryFailure, parse_failure_reason
 from bot.framework.messages import MAX_CARD_EDIT_INTERVAL
-from bot.framework.signature import UNDO_FLAG
+from bot.framework.undo_marks import is_undo_button
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_text_args
 from bot.ports.clock import Clock
@@ -327,5 +327,5 @@ def _format_next_attempt(retry_at: datetime, now: datetime) -> LazyText:
 def _make_cancel_row(blocks: Sequence[Block]) -> ButtonRow:
     """Return the **Undo** button of a poll that was just opened, relabelled as **Cancel poll**."""
     buttons = (button for block in blocks if isinstance(block, ButtonRow) for button in block.buttons)
-    undo = [replace(button, label=Text("Cancel poll")) for button in buttons if (UNDO_FLAG, "yes") in button.values]
+    undo = [replace(button, label=Text("Cancel poll")) for button in buttons if is_undo_button(button)]
     return ButtonRow(undo)

@@ -127,6 +127,13 @@ def list_newest(
     return list(session.exec(statement))
 
 
+def list_short_ids(session: Session, poll_id: int, parent_id: int | None = None) -> list[str]:
+    """List the short ids of a poll's objections and comments, or only those of the replies to one comment."""
+    query = select(Objection.number).where(Objection.poll_id == poll_id)
+    numbers = session.exec(query.where(Objection.parent_id == parent_id) if parent_id else query)
+    return [format_short_id("O", number) for number in numbers]
+
+
 def list_replies(session: Session, parents: Collection[Objection]) -> list[Objection]:
     """List the visible replies to some comments, oldest first."""
     if not parents:

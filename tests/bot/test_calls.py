@@ -9,6 +9,7 @@ import pytest
 from adapters.common import command_paths
 from bot.framework.calls import SELECTED, button_for, by_number, select_for, undo_buttons_for, unparsed
 from bot.framework.payloads import encode_payload
+from bot.framework.undo_marks import UndoGuard
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from commands import FEATURES
@@ -46,8 +47,8 @@ def test_menu_supplies_the_selected_argument() -> None:
 
 
 def test_undo_is_left_out_if_its_arguments_do_not_fit() -> None:
-    assert undo_buttons_for(partial(CastVote, reason="short"), 3)
-    assert not undo_buttons_for(partial(CastVote, reason="long" * 25), 3)
+    assert undo_buttons_for(partial(CastVote, reason="short"), 3, UndoGuard.ITEM)
+    assert not undo_buttons_for(partial(CastVote, reason="long" * 25), 3, UndoGuard.ITEM)
 
 
 def test_adapters_name_only_existing_commands() -> None:

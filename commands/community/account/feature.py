@@ -14,6 +14,7 @@ from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.common.delivery import mentions
 from commands.common.lookups import get_group_of_job
+from commands.common.undo_guard import require_undoable
 from commands.community.account import jobs, listeners, resources
 from commands.community.account.handlers import help_pages, inbox, settings
 from commands.community.account.notifications import daily_message, inbox_items, mention_posts
@@ -58,6 +59,7 @@ feature = Feature[UnitOfWork](
         listen_for(PersonTimezoneChanged, listeners.keep_skipped_message),
     ),
     hooks=(
+        hooks.undo_guard_hook(require_undoable),
         hooks.make_inbox_hook(
             inbox_items.list_undeliverable_message_warnings,
             inbox_items.list_change_notice_items,

@@ -8,7 +8,8 @@ from bot.framework.modules import Module
 from bot.framework.params import EmptyState
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
-from commands.optional.glossary import commands, handlers, resources, selectors, summaries
+from commands.common.undoing import around_undo_hook
+from commands.optional.glossary import commands, handlers, listeners, resources, selectors, summaries
 from storage.optional import glossary
 from storage.optional.audit_kinds import GlossaryAudit
 from storage.session import UnitOfWork
@@ -39,6 +40,7 @@ feature = Feature[UnitOfWork](
         ),
     ),
     hooks=(
+        around_undo_hook(listeners.around_undo),
         hooks.definitions_hook(summaries.list_definitions),
         hooks.slot_buttons_hook({ButtonSlot.WELCOME: summaries.list_welcome_buttons}),
         hooks.group_page_section_hook(summaries.list_overview_sections),

@@ -9,6 +9,7 @@ from bot.contracts.interactions import Reply
 from bot.errors import CommandError
 from bot.framework.buttons import remove_buttons
 from bot.framework.calls import button_for, undo_buttons_for, unparsed
+from bot.framework.undo_marks import UndoGuard
 from bot.i18n import Code, ShortDateTime, Text
 from bot.rendering.phrases import ensure_full_stop, join_sentences
 from commands.polls.commands.closing import CancelPoll, ChoosePollTime, ReopenPoll
@@ -94,7 +95,7 @@ def _render_poll_canceled(canceled: PollCanceled, reason: str) -> Reply:
     reopen = (
         partial(ReopenPoll, poll=poll, rounds=True) if canceled.has_ended_series else partial(ReopenPoll, poll=poll)
     )
-    buttons = [*undo_buttons_for(reopen, poll.group_id), repeat] if canceled.can_reopen else []
+    buttons = [*undo_buttons_for(reopen, poll.group_id, UndoGuard.ITEM), repeat] if canceled.can_reopen else []
     if next_round := canceled.next_round:
         line = join_sentences(
             line, Text("The next round of this poll opens {opens}.", opens=ShortDateTime(next_round.opens_at))

@@ -13,8 +13,9 @@ from bot.framework.drafts import find_last_change
 from bot.framework.inbox import InboxItem, merge_by_topic
 from bot.framework.permissions import list_allowed_actions, list_allowed_create_menu_items
 from bot.framework.router import CommandRouter
-from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
+from bot.framework.signature import GROUP_PARAM
 from bot.framework.undo import execute_undo
+from bot.framework.undo_marks import is_undo_button
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.common.undoing import undo_by_restoring
@@ -113,7 +114,7 @@ def undo_last_action(ctx: Context, command: UndoLastAction) -> Reply:
     if change is None:
         raise not_found_error(Text("There is nothing to undo. Most actions can be undone for an hour."))
     buttons = change.buttons
-    if not any((UNDO_FLAG, "yes") in button.values for button in buttons):
+    if not any(map(is_undo_button, buttons)):
         raise not_found_error(Text("Your last action cannot be undone with this command."), *buttons)
     if ctx.is_typed_command and not command.confirmed:
         question = Paragraph(Text("Do you want to undo your last action?"))

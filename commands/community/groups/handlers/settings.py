@@ -8,6 +8,7 @@ from bot.dates.timezones import to_local_date
 from bot.errors import FormRequired
 from bot.framework.calls import undo_buttons_for
 from bot.framework.router import CommandRouter
+from bot.framework.undo_marks import UndoGuard
 from bot.i18n import Plural
 from bot.parse.series import parse_breaks, remove_breaks, require_break_limit
 from commands.common.context import Context
@@ -50,7 +51,8 @@ def switch_modules(ctx: Context, command: SwitchModules) -> Reply:
     if not (command.on or command.off) and ctx.request.source is not RequestSource.FORM:
         raise FormRequired(SwitchModules.path)
     on, off = modules.switch_modules(ctx, command)
-    undo_buttons = undo_buttons_for(partial(SwitchModules, on=tuple(sorted(off)), off=tuple(sorted(on))), ctx.group.id)
+    switch_back = partial(SwitchModules, on=tuple(sorted(off)), off=tuple(sorted(on)))
+    undo_buttons = undo_buttons_for(switch_back, ctx.group.id, UndoGuard.SETTING)
     return Reply.from_text(configuration.format_module_changes(ctx.registry.modules, on, off), *undo_buttons)
 
 

@@ -16,6 +16,7 @@ from bot.framework.modules import Module
 from bot.framework.series import format_days_argument, format_removal_label
 from bot.framework.summaries import GroupSeries
 from bot.framework.undo import UNDO_BUTTON
+from bot.framework.undo_marks import UndoGuard
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_language_name
 from bot.rendering.phrases import join_facts, join_lines, join_sentences, with_label
@@ -233,7 +234,7 @@ def render_channel_removed(
     if not is_coordinator:
         return Reply.from_text(Text("{group} no longer uses {channel}.", group=group.name, channel=channel.label))
     add = partial(ManageChannels, change=ChannelChangeChoice.ADD)
-    undo = undo_buttons_for(add, group.id) if channel.channel_ref == here else ()
+    undo = undo_buttons_for(add, group.id, UndoGuard.SETTING) if channel.channel_ref == here else ()
     return Reply.from_text(Text("{removed} {channel}", removed=Bold(Text("Removed:")), channel=channel.label), *undo)
 
 

@@ -11,6 +11,7 @@ from bot.domain.charters import Charter
 from bot.domain.members import GroupProfile, GroupStatus
 from bot.framework.buttons import make_command_menu, make_page_link
 from bot.framework.calls import SELECTED, button_for, select_for, undo_buttons_for, unparsed
+from bot.framework.undo_marks import UndoGuard
 from bot.i18n import Bold, Code, LazyText, Plural, Text, TimezoneCity, join_and, verbatim_text
 from bot.rendering.phrases import format_charter_title, join_lines, join_sentences
 from bot.rendering.role_labels import capitalize_first, format_membership, format_stakeholder
@@ -121,7 +122,7 @@ def render_group_created(
     if stakeholders:
         sentences.append(Text("Whom do you represent?"))
         buttons.append(button_for(Text("Skip"), StartChecklist, group.id))
-    buttons += undo_buttons_for(CloseGroup, group.id)
+    buttons += undo_buttons_for(CloseGroup, group.id, UndoGuard.GROUP)
     return Reply.from_parts(
         join_sentences(*sentences),
         render_checklist(checklist, *buttons) if checklist else ButtonRow(buttons),

@@ -9,7 +9,7 @@ from bot.blocks import Block, ButtonRow, ButtonStyle, FieldList, Heading, Paragr
 from bot.contracts.auth import LINK_CODE_LIFETIME_MINUTES
 from bot.contracts.interactions import Reply
 from bot.errors import ErrorCode
-from bot.framework.calls import button_for, undo_buttons_for, unparsed
+from bot.framework.calls import button_for, unparsed
 from bot.i18n import Code, LazyText, Text, TextArg, join_and, verbatim_text
 from bot.rendering.phrases import join_sentences
 from commands.community.members.commands import LinkAccount, UnlinkAccount
@@ -140,13 +140,12 @@ def render_link_success(account: AccountRef, first: AccountRef, messages_to: Acc
 def render_link_code_used_notice(account: AccountRef, name: str) -> tuple[Block, ...]:
     """Render the notice to the issuing account that its code was used, with a button to unlink."""
     text = Text(
-        "{name} has used your code to link {account} to your account. If this was not you, select “Undo”.",
+        "{name} has used your code to link {account} to your account. If this was not you, select “Unlink”.",
         name=name,
         account=format_account_monospace(account),
     )
-    return Paragraph(text), ButtonRow(
-        undo_buttons_for(partial(UnlinkAccount, account=unparsed(format_account(account))))
-    )
+    unlink = partial(UnlinkAccount, account=unparsed(format_account(account)))
+    return Paragraph(text), ButtonRow([button_for(Text("Unlink"), unlink)])
 
 
 def render_invalid_code() -> Reply:

@@ -7,6 +7,7 @@ from bot.blocks import Block, Button, ButtonRow, Quote, to_blocks
 from bot.contracts.interactions import Reply
 from bot.framework.calls import button_for, undo_buttons_for
 from bot.framework.inbox import InboxItem
+from bot.framework.undo_marks import UndoGuard
 from bot.i18n import Bold, LazyText, Plural, Text, verbatim_text
 from bot.rendering.phrases import format_participant, format_text_or_erased_placeholder
 from commands.common.delivery import policies
@@ -77,7 +78,7 @@ def make_inbox_item(comment: Objection) -> InboxItem:
 def render_comment_posted(posted: DiscussionCommentPosted) -> Reply:
     """Confirm a new comment, with buttons to delete and edit it."""
     comment = posted.comment
-    undo = undo_buttons_for(partial(DeleteComment, objection=comment), comment.group_id)
+    undo = undo_buttons_for(partial(DeleteComment, objection=comment), comment.group_id, UndoGuard.ITEM)
     edit = button_for(Text("Edit"), partial(EditComment, objection=comment), comment.group_id)
     return Reply.from_parts(
         Text("Comment posted. A comment does not affect the result."),

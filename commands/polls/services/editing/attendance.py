@@ -12,6 +12,7 @@ from bot.errors import CommandError
 from bot.framework.calls import undo_buttons_for
 from bot.framework.commands import Command
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
+from bot.framework.undo_marks import UndoGuard, mark_button
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
@@ -24,6 +25,7 @@ from commands.polls.selectors.attendees import get_standing_attendees
 from commands.polls.selectors.records import find_meeting_of
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import TIME_OPEN_AFTER_LATE_OBJECTION, keep_open_for
+from storage import audit
 from storage.audit_kinds import PollAudit
 from storage.objections import objections
 from storage.polls import agreements, polls
@@ -131,8 +133,9 @@ def withdraw_record(ctx: Context, poll: Poll) -> Reply:
     Raises:
         CommandError: Somebody has responded to it, or it has ended.
     """
-    (undo,) = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id)
-    return ctx.invoke_button(undo)
+    (undo,) = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id, UndoGuard.ITEM)
+    posting = audit.list_standing_entries(ctx.tx, poll.group_id, 0, [poll.short_id])[0]
+    return ctx.invoke_button(mark_button(undo, posting.seq))
 
 
 def restore_lists(ctx: Context, changes: Sequence[ListChange]) -> None:

@@ -332,7 +332,7 @@ async def test_unlinking_returns_only_the_accounts_own_memberships(world: World)
     assert "Tea" not in inbox
     await zoe.send("/poll vote P-1 yes", "#water")
     await ben.send("/member list", "#water", expect="refusal")
-    await ben.click("Undo", expect="refusal")
+    await ben.click("Unlink", expect="refusal")
     await ben.send_dm("/settings zone:Tokyo")
     assert "Time zone: Tokyo" not in (await zoe.send_dm("/settings")).text
     assert await is_audit_log_intact(ana)
