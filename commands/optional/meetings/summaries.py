@@ -75,7 +75,7 @@ def list_minutes_digest_items(context: SummaryContext[UnitOfWork]) -> Iterable[S
     """Yield a digest line for the minutes of each meeting that ended, or was first written up, in the period."""
     for meeting, written_at in list_write_up_times(context.tx, context.group.id, context.since - _MEETING_LOOKBACK):
         if written_at > context.since:
-            minutes = compile_minutes(context.registry, context.tx, meeting)
+            minutes = compile_minutes(context.registry, context.tx, meeting, context.now)
             if not minutes.is_empty:
                 label = Text("Minutes of {day}", day=ShortDay(meeting.starts_at))
                 yield SummaryItem(written_at, minutes.format_summary(), label=label, short_id=meeting.short_id)

@@ -59,7 +59,7 @@ def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: GroupPr
         return MessageContent(
             card.render_mailing_list_card(details),
             group.locale,
-            notification_text=card.format_mailing_list_subject(poll, details.projection),
+            notification_text=card.format_mailing_list_subject(details),
         )
     thread = _get_card_thread(context, poll)
     if poll.is_open_call:
@@ -76,7 +76,7 @@ def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: GroupPr
     return MessageContent(
         card.render_card(details),
         group.locale,
-        notification_text=card.format_card_notification(poll, details.projection),
+        notification_text=card.format_card_notification(details),
         thread=thread,
         status_tone=_find_status_tone(details),
         on_posted_job=NOTIFY_OF_LATE_CARD_JOB.kind if is_past_half_of_voting_period(poll, context.now) else None,

@@ -28,7 +28,7 @@ def make_attendance(ctx: Context, details: PollDetails, record: RecordDetails) -
         summary=ctx.localize(join_sentences(*records.format_attendance(poll, record, public=ctx.is_outsider))),
         caveat=ctx.localize_optional(find_caveat(ctx, poll)),
         denial=make_action(denial, ctx.localize) if denial else None,
-        prospect=None if details.outcome else ctx.localize(records.format_projection(details)),
+        prospect=None if details.outcome else ctx.localize(records.format_prospect(details.get_standing())),
         note=ctx.localize(records.format_small_print(poll, record, public=ctx.is_outsider)),
         actions=[make_action(button, ctx.localize) for button in filter(make_button_filter(ctx), buttons)],
     )

@@ -32,11 +32,13 @@ from commands.polls.selectors.counts import count_votes_by_poll, make_turnout_ro
 from commands.polls.selectors.outcome import list_outcomes
 from commands.polls.selectors.own_vote import find_own_voter, get_own_voters, is_represented
 from commands.polls.selectors.reach import LiveTurnout
-from commands.polls.views import labels, records
+from commands.polls.selectors.standing import get_standing
+from commands.polls.views import labels
 from commands.polls.views.elections import NONE_OF_THE_CANDIDATES_LABEL
 from commands.polls.views.heard import format_last_call
 from commands.polls.views.labels import METHOD_LABELS, format_non_binding_notice
 from commands.polls.views.lists import format_entered_by, format_implied_reason
+from commands.polls.views.standing import describe_standing
 from commands.polls.views.turnout import format_turnout
 from storage.members.references import StakeholderGroupIndex
 from storage.objections.objections import summarize_objections_by_poll
@@ -133,9 +135,7 @@ def make_summary(
     agreement = None
     if poll.is_record:
         method_label = Text("Already agreed")
-        agreement = schemas.Agreement(
-            agreed_on=poll.get_agreement().agreed_on, statement=ctx.localize(records.format_statement(poll))
-        )
+        agreement = _make_agreement(ctx, poll)
     return PollSummary(
         id=poll.short_id,
         question=ctx.localize(verbatim_text(poll.question)),
@@ -155,6 +155,19 @@ def make_summary(
         viewer_can_vote=is_offered_ballot(ctx, poll),
         viewer_has_voted=has_voted(find_own_voter(ctx, poll)),
         viewer_is_represented=is_represented(ctx, poll),
+    )
+
+
+def _make_agreement(ctx: Context, record: Poll) -> schemas.Agreement:
+    standing = get_standing(ctx.tx, record, ctx.now, public=ctx.is_outsider)
+    words = describe_standing(standing)
+    return schemas.Agreement(
+        agreed_on=record.get_agreement().agreed_on,
+        statement=ctx.localize(words.statement),
+        standing=standing.state,
+        standing_label=ctx.localize(words.badge),
+        standing_tone=_TONES.get(words.tone, OutcomeTone.NEUTRAL),
+        summary=ctx.localize(words.text),
     )
 
 

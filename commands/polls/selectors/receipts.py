@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from bot.blocks import Button
+from bot.blocks import Button, ListItem
 from bot.contracts.interactions import Reply
 from bot.i18n import LazyText, verbatim_text
 from bot.rendering.phrases import join_sentences
@@ -10,8 +10,10 @@ from commands.common.context import Context
 from commands.common.delivery import estimates
 from commands.polls.selectors.delivery import estimate_opening_delivery
 from commands.polls.selectors.projections import find_projection_for_notice
-from commands.polls.views import consensus, labels, records
+from commands.polls.selectors.standing import get_standing, get_standings
+from commands.polls.views import consensus, labels
 from commands.polls.views.lists import make_poll_list_item
+from commands.polls.views.standing import describe_standing
 from storage.groups import groups
 from storage.polls import participation
 from storage.polls.polls import Poll
@@ -29,10 +31,16 @@ def format_receipt_deadline(ctx: Context, poll: Poll) -> LazyText | None:
     """Give an open poll's deadline and effect for a receipt, or return None if the sender can see its card or page."""
     if poll.state != PollStatus.OPEN or can_see_cards(ctx):
         return None
-    projection = find_projection_for_notice(ctx.tx, poll, ctx.now)
     if poll.is_record:
-        return records.format_deadline(poll, projection)
+        return describe_standing(get_standing(ctx.tx, poll, ctx.now, public=False)).prospect
+    projection = find_projection_for_notice(ctx.tx, poll, ctx.now)
     return join_sentences(consensus.format_deadline(poll, projection), labels.format_non_binding_notice(poll))
+
+
+def get_open_list_item(ctx: Context, poll: Poll) -> ListItem:
+    """Summarise an open poll, which may be a record, for a receipt."""
+    standings = get_standings(ctx.tx, [poll], ctx.now, public=ctx.is_outsider)
+    return make_poll_list_item(poll, standing=standings.get(poll.id))
 
 
 def confirm_opening(ctx: Context, poll: Poll, sentence: LazyText, buttons: Iterable[Button] = ()) -> Reply:

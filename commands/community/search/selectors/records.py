@@ -65,7 +65,7 @@ def _list_states(ctx: Context, records: Sequence[Record]) -> list[tuple[str, Out
             states.append((ctx.localize(label), tone))
         elif record.poll_id:
             poll = summaries[record.poll_id]
-            state = f"{poll.state_label} · {poll.agreement.statement}" if poll.agreement else poll.state_label
+            state = poll.agreement.summary.removesuffix(".") if poll.agreement else poll.state_label
             states.append((poll.outcome.summary, poll.outcome.tone) if poll.outcome else (state, None))
     return states
 

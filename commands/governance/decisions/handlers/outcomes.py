@@ -25,9 +25,9 @@ from commands.polls.selectors import determination
 from commands.polls.selectors.attendees import find_caveat
 from commands.polls.selectors.outcome import get_outcome, list_outcomes
 from commands.polls.selectors.records import list_open_records
+from commands.polls.selectors.standing import get_standings
 from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision
-from storage.objections.objections import summarize_objections_by_poll
 from storage.polls import closed, pending_outcomes
 from storage.polls.polls import Poll
 
@@ -116,8 +116,7 @@ def show_decision_list(ctx: Context, command: ListDecisions) -> Reply:
     outcomes = list_outcomes(ctx.tx, shown, public=ctx.is_outsider)
     lines = [(row.decision, outcomes[row.poll.id]) for row in shown if row.decision]
     open_records = () if offset or command.state else list_open_records(ctx, command.search)
-    disputes = summarize_objections_by_poll(ctx.tx, open_records) if open_records else {}
-    pending = [(poll, bool(disputes[poll.id].open_short_ids)) for poll in open_records]
+    pending = get_standings(ctx.tx, open_records, ctx.now, public=ctx.is_outsider).values()
     return Reply(
         cards.render_decision_list(lines, pending, ctx.group.name, next_page if rows[DECISIONS_PER_PAGE:] else None)
     )

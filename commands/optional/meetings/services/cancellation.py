@@ -43,7 +43,7 @@ def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> None:
         CommandError: Its minutes show that it was held, or its series is to be cancelled but has moved on.
     """
     meeting = command.meeting
-    if minutes.has_proceedings(ctx.tx, minutes.compile_minutes(ctx.registry, ctx.tx, meeting)):
+    if minutes.has_proceedings(ctx.tx, minutes.compile_minutes(ctx.registry, ctx.tx, meeting, ctx.now)):
         text = Text("This meeting cannot be cancelled, because its minutes are approved or record what was done in it.")
         raise CommandError(text, buttons=(minutes_text.make_read_minutes_button(meeting),))
     has_ended = meeting.state == MeetingStatus.ENDED

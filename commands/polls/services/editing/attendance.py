@@ -19,16 +19,20 @@ from bot.ids import ParticipantNumber
 from commands.common import undoing
 from commands.common.context import Context
 from commands.polls.commands.closing import CancelPoll
+from commands.polls.domain.details import RecordState
 from commands.polls.domain.events import PollReworded, meetings_hook
 from commands.polls.domain.records import Correction, HeldMeeting, ListChange, MeetingChange
 from commands.polls.selectors.attendees import get_standing_attendees
 from commands.polls.selectors.records import find_meeting_of
+from commands.polls.selectors.standing import get_standing
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import TIME_OPEN_AFTER_LATE_OBJECTION, keep_open_for
+from commands.polls.services.notices import list_proposer_ids
 from storage import audit
+from storage.account import planner_jobs
 from storage.audit_kinds import PollAudit
 from storage.objections import objections
-from storage.polls import agreements, polls
+from storage.polls import agreements, participation, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
@@ -58,6 +62,7 @@ def remove_attendees(ctx: Context, poll: Poll, numbers: Collection[ParticipantNu
     """Take people off an open record's list, or return None if it has none of them.
 
     This only takes agreement away, so the period does not restart. Disputers are asked, and get time to answer.
+    If the record now lacks its quorum, its recorder is told, and those who were absent are asked to agree.
     """
     listed = agreements.get_attendee_numbers(ctx.tx, poll.id)
     if listed.isdisjoint(numbers):
@@ -70,6 +75,9 @@ def remove_attendees(ctx: Context, poll: Poll, numbers: Collection[ParticipantNu
     log_poll_event(ctx, poll, PollAudit.ATTENDEES_REMOVED, actor, facts, member_facts={"present": [*remaining]})
     if is_disputed:
         ctx.emit_event(PollReworded(poll))
+    if get_standing(ctx.tx, poll, ctx.now, public=False).state is RecordState.SHORT_OF_QUORUM:
+        person_ids = {*participation.list_roll_person_ids(ctx.tx, poll.id), *list_proposer_ids(ctx.tx, poll)}
+        planner_jobs.schedule_bulk_notification_planning(ctx.tx, sorted(person_ids), ctx.now)
     return describe_change(ctx, poll, listed)
 
 

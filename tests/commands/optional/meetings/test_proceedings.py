@@ -52,7 +52,7 @@ async def test_chairing_a_meeting_takes_eight_clicks_and_one_sentence(world: Wor
     minutes = (await dan.send("/minutes")).text
     assert (
         "Decisions\nThe islands get a tenth. Agreed on Thu 3 Dec, as recorded by ana."
-        " It can be disputed until Tue 8 Dec." in minutes
+        " Final on Tue 8 Dec, 14:00 unless disputed." in minutes
     )
     assert "Chaired by ana." in minutes
 
