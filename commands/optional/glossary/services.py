@@ -68,7 +68,8 @@ def save_entry(ctx: Context, key: str, word: str, meaning: str, link: str, befor
         )
     require_remaining_quota(ctx, permissions.DAILY_EDIT_QUOTA)
     # A different link is a different resource, which the original contributor has not shared.
-    author = before.author_number if before and link and link == before.link else ctx.membership.participant_number
+    is_other_resource = before is not None and bool(before.link) and link not in ("", before.link)
+    author = before.author_number if before and not is_other_resource else ctx.membership.participant_number
     glossary.save_entry(ctx.tx, ctx.group.id, key, word, meaning, link, author, ctx.now)
     _log_change(ctx, GlossaryAudit.CHANGED if before else GlossaryAudit.ADDED, word, meaning, link)
 

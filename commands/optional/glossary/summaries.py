@@ -32,7 +32,7 @@ def list_definitions(ctx: Context) -> Iterable[Definition]:
         label = Text("In {group}:", group=group_name)
         for entry in glossary.list_entries(ctx.tx, group_id, ctx.visible_since):
             text = with_label(label, format_text_or_erased_placeholder(entry.definition_with_link))
-            author = Text("Definition added by {name}.", name=format_name_or_placeholder(entry.author.name))
+            author = Text("Term added by {name}.", name=format_name_or_placeholder(entry.author.name))
             yield Definition(entry.term, (Paragraph(text), Footnote(author)))
 
 

@@ -16,7 +16,7 @@ async def test_glossary_terms_appear_in_help_and_can_be_edited_and_removed(world
     for line in ("/help pdp", "/help PDP?", "/help what is a PDP?", "/glossary", "/glossary policy"):
         assert "Policy development process" in (await cleo.send(line)).text, line
     assert (await cleo.send("/help call for volunteers")).text.startswith("call for volunteers")
-    assert "Definition added by ben" in (await cleo.send_dm("/help pdp")).text
+    assert "Term added by ben" in (await cleo.send_dm("/help pdp")).text
     assert "/help pdp" in (await cleo.send("/help pdpp", expect="refusal")).text
     await world.get_actor("zoe").send_dm("/help pdp", expect="refusal")
     assert "already in the glossary" in (await cleo.send('/glossary add pdp "Else"', expect="refusal")).text
@@ -25,7 +25,7 @@ async def test_glossary_terms_appear_in_help_and_can_be_edited_and_removed(world
     await cleo.send('/glossary edit PDP "Else"', expect="refusal")
     await cleo.send("/glossary remove PDP", expect="refusal")
     assert "PDP: How policy is made" in (await ana.send('/glossary edit pdp "How policy is made"')).text
-    assert "Definition added by ana" in (await cleo.send("/help pdp")).text
+    assert "Term added by ben" in (await cleo.send("/help pdp")).text
     await ana.click("Undo")
     await ben.send("/glossary remove PDP")
     await cleo.send("/help pdp", expect="refusal")
@@ -41,6 +41,14 @@ async def test_undo_restores_the_meaning_and_author_of_a_term(world: World) -> N
     assert (await cleo.send("/help pdp")).text != before
     await ana.click("Undo")
     assert (await cleo.send("/help pdp")).text == before
+
+
+async def test_term_stays_with_its_author_when_a_facilitator_edits_it(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ben.send('/glossary add PDP "Policy process"')
+    await ana.send('/glossary edit PDP "Policy development process"')
+    await ana.send('/glossary edit PDP "Policy development process" link:https://example.org/pdp')
+    assert "How policy is made" in (await ben.send('/glossary edit PDP "How policy is made"')).text
 
 
 async def test_undo_removes_a_term_that_was_just_added(world: World) -> None:
