@@ -62,7 +62,7 @@ FORGERIES: dict[str, tuple[Callable[[Entries], Entries], str]] = {
     "added": (lambda entries: renumber_entries([*entries[:3], make_entry(4, "new"), *entries[3:]]), "entry 4"),
     "swapped": (lambda entries: renumber_entries([*entries[:5], entries[6], entries[5], entries[7]]), "entry 6"),
     "another one hidden": (lambda entries: [*entries[:2], "0" * 64, *entries[3:]], "entry 3"),
-    "the end cut off": (lambda entries: entries[:-1], "entry 8 is missing"),
+    "the end cut off": (lambda entries: entries[:-1], "the entries after 7 have been removed"),
     "all but the last line gone": (lambda entries: entries[-1:], "entry 1"),
 }
 
@@ -75,7 +75,7 @@ def test_forged_export_is_detected(forgery: str, tmp_path: Path, capsys: pytest.
     assert main(["verify", forged]) == 0, "alone, a clever forgery fits together"
     assert "a hash that you saved earlier" in capsys.readouterr().out
     assert main(["verify", forged, older]) == 1
-    assert f"Changed: {where}" in capsys.readouterr().out
+    assert (where if forgery == "the end cut off" else f"Changed: {where}") in capsys.readouterr().out
     for seen in (f"8-{compute_chain(entries)[-1]}", compute_chain(entries)[-1]):
         assert main(["verify", forged, "--seen", seen]) == 1
         assert "Changed: " in capsys.readouterr().out
@@ -90,6 +90,17 @@ def test_withheld_entry_is_listed_and_passes(tmp_path: Path, capsys: pytest.Capt
     assert main(["verify", current, older]) == 0
     assert "No longer public, but unchanged: entry 4." in capsys.readouterr().out
     assert main(["verify", older, current]) == 0, "more to read is no change"
+
+
+def test_honest_downloads_in_the_wrong_order_are_not_called_changed(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    entries = make_entries()
+    older, current = write_export(tmp_path, entries[:6], "older.json"), write_export(tmp_path, entries)
+    assert main(["verify", older, current]) == 1, "a log that was cut off looks the same"
+    output = capsys.readouterr().out
+    assert "give the newer file first" in output
+    assert "Changed" not in output
 
 
 def test_extended_log_verifies_as_unchanged(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
