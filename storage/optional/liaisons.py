@@ -292,9 +292,9 @@ def list_sent_since(session: Session, group_id: int, changed_after: datetime) ->
     return list(session.exec(query))
 
 
-def list_received_between(session: Session, group_id: int, since: datetime, until: datetime) -> list[LiaisonSide]:
-    """List the requests and offers that a group sent or received after `since` and up to `until`, by number."""
-    in_period = col(LiaisonSide.received_at) > since, col(LiaisonSide.received_at) <= until
+def list_alive_between(session: Session, group_id: int, since: datetime, until: datetime) -> list[LiaisonSide]:
+    """List a group's requests and offers that began by `until`, and last changed after `since`, by number."""
+    in_period = col(LiaisonSide.changed_at) > since, col(LiaisonSide.received_at) <= until
     query = _REQUESTS.where(col(LiaisonSide.group_id) == group_id, *in_period)
     return list(session.exec(query.order_by(col(LiaisonSide.number))))
 

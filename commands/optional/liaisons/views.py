@@ -107,14 +107,18 @@ STATUS_LABELS: Final[Mapping[LiaisonStatus, tuple[Text, Tone]]] = {
 }
 
 
-def get_status_label(side: LiaisonSide) -> tuple[Text, Tone]:
-    """Return the label and the tone of a request's status. An offer of help stays available when it is requested."""
+def get_status_label(side: LiaisonSide, earlier: LiaisonStatus | None = None) -> tuple[Text, Tone]:
+    """Return the label and the tone of a request's status, or of an earlier one.
+
+    An offer of help stays available when it is requested.
+    """
     request = side.request
-    if request.helper_number and request.state == LiaisonStatus.OFFERED:
+    state = earlier or request.state
+    if request.helper_number and state == LiaisonStatus.OFFERED:
         return Text("Help on offer"), Tone.OPEN
-    if request.helper_number and request.state == LiaisonStatus.LAPSED:
+    if request.helper_number and state == LiaisonStatus.LAPSED:
         return Text("Offer expired"), Tone.NEUTRAL
-    return STATUS_LABELS[request.state]
+    return STATUS_LABELS[state]
 
 
 def _format_offer_terms(view: LiaisonRequestView) -> LazyText:

@@ -7,6 +7,7 @@ from bot.blocks import Block, Footnote, Heading
 from bot.contracts.interactions import Reply
 from bot.dates.timezones import to_local_date
 from bot.framework.router import CommandRouter
+from bot.framework.summaries import ReportSlot
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.optional.reports import selectors, views
@@ -41,7 +42,8 @@ def show_report(ctx: Context, command: ShowReport) -> Reply:
         sections += _render_sections_for_members(ctx, context)
 
     others = [] if command.period else [other for other in selectors.list_periods(ctx) if other != period]
-    notes = [*selectors.list_later_notes(context, with_decisions=True), *selectors.list_footnotes(ctx, period)]
+    later = selectors.list_later_notes(context, ReportSlot.DECISIONS, ReportSlot.LIAISON_REQUESTS)
+    notes = [*later, *selectors.list_footnotes(ctx, period)]
     return views.render_report(group, period, context.until, figures, sections, others, notes)
 
 

@@ -202,9 +202,11 @@ class Report(Tabular):
     decisions: list[ReportLine]
     public_comment_periods: list[ReportLine]
     liaison_requests: list[ReportLine]
-    """Those that the group sent or received in the period."""
+    """Those that were sent, received, answered or otherwise changed in the period."""
     subgroups: list[str]
     """The names of the groups that were its subgroups in the period."""
+    ended_subgroups: list[str]
+    """Those among them that were no longer its subgroups at the period's end."""
     labels: list[LabelProgress]
     administrative_actions: list[AdministrativeAction] | None
     """Null for viewers outside the group."""

@@ -29,7 +29,7 @@ async def read_report(actor: Actor, period: str = DECEMBER) -> dict[str, Any]:
 async def read_figures(actor: Actor) -> dict[str, Any]:
     """Read December's report without its notes, and without what is said to be current."""
     report = await read_report(actor)
-    for line in report["decisions"]:
+    for line in (*report["decisions"], *report["liaison_requests"]):
         del line["later_note"]
     del report["notes"], report["available_periods"], report["balance"]["seats"]
     return report
@@ -187,7 +187,9 @@ async def test_report_lists_liaison_requests_and_subgroups_as_at_its_end(world: 
     await ana.send(LIAISON_REQUEST_LINE)
     await world.advance_to(JANUARY)
     before = await read_figures(ana)
-    assert [(line["id"], line["status_label"]) for line in before["liaison_requests"]] == [("Q-1", "Sent. Pending.")]
+    assert [(line["id"], line["status_label"]) for line in before["liaison_requests"]] == [
+        ("Q-1", "Sent to Drafting team. Pending.")
+    ]
     assert before["subgroups"] == ["Drafting team"]
     assert "Liaison requests: 1 sent, 0 received.\nSubgroups: Drafting team." in (await ana.send("/report 2026")).text
     assert "Liaison requests: 0 sent, 1 received." in (await dan.send("/report 2026", TEAM)).text
@@ -196,8 +198,27 @@ async def test_report_lists_liaison_requests_and_subgroups_as_at_its_end(world: 
     await ana.send('/subgroup remove "Drafting team" confirmed:yes')
 
     assert await read_figures(ana) == before
+    for view in (
+        (await ana.send(f"/report {DECEMBER}")).text,
+        await fetch_page_as(ana, f"/~1/reports?period={DECEMBER}"),
+    ):
+        assert "Status since Sat 2 Jan: Response sent." in view
+    january = (await ana.send("/report 2027-01")).text
+    assert "0 sent, 0 received. 1 was answered.\nSubgroups: Drafting team (ended)." in january
+    assert "Drafting team (ended)" in await fetch_page_as(ana, "/~1/reports?period=2027-01")
     await world.advance(days=31)
-    assert (await read_report(ana, "2027-02"))["subgroups"] == []
+    february = await read_report(ana, "2027-02")
+    assert (february["subgroups"], february["liaison_requests"]) == ([], [])
+
+
+async def test_offer_of_help_is_not_reported_as_a_request(world: World) -> None:
+    ana, *_ = await approve_subgroup(world)
+    await ana.send('/liaison offer "I can translate"')
+    report = (await ana.send(f"/report {DECEMBER}")).text
+    assert "Offers of help: 1." in report
+    assert "Liaison requests" not in report
+    (line,) = (await read_report(ana))["liaison_requests"]
+    assert line["status_label"] == "A member offered help to related groups. Help on offer."
 
 
 async def test_public_report_names_no_private_subgroup_and_no_earlier_request(world: World) -> None:
