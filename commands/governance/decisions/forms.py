@@ -1,6 +1,6 @@
 """The forms that determine, dispute and supersede decisions."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -12,10 +12,13 @@ from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.common.forms import pass_entity
 from commands.governance.decisions.domain.outcomes import APPEAL_RULING_LABELS
+from commands.governance.decisions.selectors import disputes
 from commands.governance.decisions.selectors.designations import (
     get_allowed_outcomes,
 )
+from commands.governance.decisions.views import cards
 from commands.polls.selectors import determination
+from storage.decisions.appeals import AppealCase
 from storage.decisions.decisions import Decision
 from storage.polls.polls import Poll
 
@@ -45,9 +48,11 @@ def customize_challenge_response_form(ctx: Context, arguments: Mapping[str, Any]
     "Keep outcome" supplies the designation, so its form asks only for reasons. "Change outcome" also
     requires a new designation.
     """
+    if (decision := arguments.get("decision")) is not None:
+        form = _quote_reasons(form, disputes.list_open_challenges(ctx.tx, decision))
     if arguments.get("designation"):
         return form.remove_fields("effect")
-    if (decision := arguments.get("decision")) is not None:
+    if decision is not None:
         form = _adapt_meaning_field(ctx, decision.poll, form)
     title = Text("Change outcome")
     form = form.update_field("designation", required=True, field_type=FieldType.SELECT)
@@ -55,9 +60,15 @@ def customize_challenge_response_form(ctx: Context, arguments: Mapping[str, Any]
 
 
 def customize_appeal_ruling_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
-    """Give the form for deciding an appeal the label of the button that opened it."""
+    """Give the form for deciding an appeal the label of the button that opened it, and the appeals that it answers."""
+    if (decision := arguments.get("decision")) is not None:
+        form = _quote_reasons(form, disputes.list_open_appeals(ctx.tx, decision))
     label = dict(APPEAL_RULING_LABELS).get(arguments.get("disposition", ""))
     return replace(form, title=label, submit_label=label) if label else form
+
+
+def _quote_reasons(form: Form, cases: Sequence[AppealCase]) -> Form:
+    return replace(form, note=cards.format_reasons(cases), is_note_required=True) if cases else form
 
 
 def customize_supersede_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:

@@ -114,12 +114,11 @@ def _get_card_thread(context: MessageContext[UnitOfWork], poll: Poll) -> str:
 def render_result_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the outcomes of one or more polls as a reply to the card of the first.
 
-    Polls whose outcome has yet to be determined by a person are left out.
+    Polls whose first outcome has yet to be determined by a person are left out.
     """
     ended_polls = polls.list_by_result_message_subject(context.tx, context.subject)
-    return _render_announcement(
-        context, [poll for poll in ended_polls if pending_outcomes.find_for_poll(context.tx, poll.id) is None]
-    )
+    pending = ((poll, pending_outcomes.find_for_poll(context.tx, poll.id)) for poll in ended_polls)
+    return _render_announcement(context, [poll for poll, row in pending if row is None or row.was_set_aside])
 
 
 def _render_announcement(context: MessageContext[UnitOfWork], ended_polls: list[Poll]) -> MessageContent | None:

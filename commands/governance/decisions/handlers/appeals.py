@@ -19,10 +19,11 @@ from commands.governance.decisions.commands import (
     SupportAppeal,
 )
 from commands.governance.decisions.domain.outcomes import AppealRuling
-from commands.governance.decisions.selectors.disputes import list_current_cases
+from commands.governance.decisions.selectors.disputes import list_gathering_appeals
 from commands.governance.decisions.services import appealing
 from commands.governance.decisions.views import cards
 from commands.polls.selectors.outcome import get_outcome
+from storage.decisions import appeals
 from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import Decision
 
@@ -67,7 +68,8 @@ def appeal_outcome(ctx: Context, command: AppealOutcome) -> Reply:
     ctx = permissions.make_party_context(ctx, command.decision)
     stage, request = appealing.add_appeal(ctx, command.decision, command.reason)
     if request is None:
-        return Reply.from_text(cards.format_appeal_confirmation(stage, None))
+        backers = appeals.list_backers(ctx.tx, list_gathering_appeals(ctx.tx, command.decision))
+        return Reply.from_text(cards.format_support_needed(stage.min_supporters - len(backers)))
     names = request.coordinator_names
     return Reply.from_parts(
         cards.format_appeal_confirmation(stage, request.due_at),
@@ -81,9 +83,10 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
     """Add the caller's support to an appeal, and request a ruling once it has enough supporters."""
     decision = command.decision
     ctx = permissions.make_party_context(ctx, decision)
-    appeal = next(case for case in list_current_cases(ctx.tx, decision) if case.state == AppealStatus.GATHERING_SUPPORT)
-    count, request = appealing.add_support(ctx, decision, appeal)
-    text = phrases.format_supporter_count(count, appeal.required_supporter_count)
+    gathering = list_gathering_appeals(ctx.tx, decision)
+    request = appealing.add_support(ctx, decision, gathering[0])
+    count = len(appeals.list_backers(ctx.tx, gathering))
+    text = phrases.format_supporter_count(count, gathering[0].required_supporter_count)
     return Reply.from_parts(
         _estimate_dispute_delivery(ctx, request.person_ids, request.due_at).confirm(text) if request else text
     )
@@ -93,7 +96,7 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
     guards={"decision": permissions.require_can_decide_appeal}, customize_form=forms.customize_appeal_ruling_form
 )
 def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
-    """Rule on the open appeal, by confirming the outcome or setting it aside."""
+    """Rule on all open appeals, by confirming the outcome or setting it aside."""
     person_ids = appealing.record_ruling(ctx, command.decision, command.disposition, command.text)
     confirmed = command.disposition is AppealRuling.CONFIRMED
     text = Text("The outcome has been confirmed.") if confirmed else Text("The outcome has been set aside.")

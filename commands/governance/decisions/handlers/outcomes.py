@@ -53,7 +53,8 @@ def show_outcome_overview(ctx: Context) -> Reply | None:
 
 def _render_pending_outcomes(ctx: Context) -> Iterator[InboxItem]:
     """Yield a request for each outcome that the caller may determine. For any other, say who will."""
-    pending_polls = [pending.poll for pending in pending_outcomes.list_for_group(ctx.tx, ctx.group.id)]
+    all_pending = pending_outcomes.list_for_group(ctx.tx, ctx.group.id)
+    pending_polls = [pending.poll for pending in all_pending]
     neutrality = determination.Neutrality(ctx.tx, pending_polls)
     can_determine = can_use_command(ctx, get_signature(DetermineOutcome))
     requested = [
@@ -62,9 +63,10 @@ def _render_pending_outcomes(ctx: Context) -> Iterator[InboxItem]:
         if can_determine and neutrality.find_determiner_conflict(poll, ctx.membership) is None
     ]
     evidence = determination.collect_evidence_by_poll(ctx.tx, requested)
-    for poll in pending_polls:
+    for pending in all_pending:
+        poll = pending.poll
         if poll.id in evidence:
-            yield cards.render_determination_request(poll, evidence[poll.id], None)
+            yield cards.render_determination_request(pending, evidence[poll.id], None)
         else:
             names = [member.name for member in neutrality.list_determiners(poll)]
             yield cards.render_pending_determination(poll, names)
