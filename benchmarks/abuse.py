@@ -49,8 +49,10 @@ from tests.support.processes.program import ROOT, get_free_port, make_environmen
 MEMBERS, POLLS, ACTIONS, MAILS = 300, 60, 100, 300
 VOTES_PER_SECOND, SECONDS = 20, 6.0
 """The voting rate, and the duration of each attack."""
-MAX_VOTE_SECONDS = 0.1
-"""The target for the slowest vote."""
+AIM_SECONDS = 0.1
+"""The aim for the slowest vote."""
+IDLE_CPU_SECONDS = 0.1
+"""The server is idle again once it spends less than this during a vote."""
 SLACK_TIMEOUT_SECONDS = 3.0
 """The time after which Slack tells the user that the command failed."""
 _SECRET, _KEY = "slack-secret", "a-secret-of-more-than-thirty-two-letters"
@@ -318,7 +320,7 @@ class Voters:
     async def wait_until_idle(self) -> None:
         """Wait until the server has worked off the last attack."""
         async with asyncio.timeout(300):
-            while (await self.vote()).cpu_seconds > MAX_VOTE_SECONDS:
+            while (await self.vote()).cpu_seconds > IDLE_CPU_SECONDS:
                 pass
 
     async def vote_for(self, seconds: float) -> list[VoteTiming]:
@@ -378,18 +380,27 @@ def _empty_mailbox(port: int) -> None:
         mailbox.delete(mailbox.uids())
 
 
-async def _measure_attacks(names: list[str], *, is_direct: bool) -> None:
+async def _list_missed_aims(names: list[str], *, is_direct: bool) -> list[str]:
+    """Print the timings under each attack, and list those under which a vote was slower than the aim."""
+    missed = []
     with temporary_folder() as directory:
         await prepare_database(directory)
         print("ms for a vote:     median  slowest  CPU med  CPU max  peak MB", flush=True)
-        async for name, votes in measure_attacks(directory, names, is_direct=is_direct):
-            print(f"{name:16} {votes}", flush=True)
+        async for name, result in measure_attacks(directory, names, is_direct=is_direct):
+            print(f"{name:16} {result}", flush=True)
+            if max(vote.wall_seconds for vote in result.votes) > AIM_SECONDS:
+                missed.append(name)
+    return missed
 
 
-def main(arguments: list[str]) -> None:
+def main(arguments: list[str]) -> int:
+    """Print the results table, and return 1 if any vote missed its aim."""
     names = [name for name in arguments if name != "--direct"]
-    asyncio.run(_measure_attacks(names or list(ATTACKS), is_direct="--direct" in arguments))
+    missed = asyncio.run(_list_missed_aims(names or list(ATTACKS), is_direct="--direct" in arguments))
+    if missed:
+        print(f"A vote took more than {AIM_SECONDS * 1000:.0f} ms under: {', '.join(missed)}.", file=sys.stderr)
+    return 1 if missed else 0
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    sys.exit(main(sys.argv[1:]))

@@ -15,7 +15,7 @@ import resource
 import sys
 from collections import Counter
 from collections.abc import Callable, Coroutine, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from datetime import timedelta
 from functools import partial
 from hashlib import sha256
@@ -34,6 +34,7 @@ from tests.storage.crash import GROUP_ID, MAX_DELAY_SECONDS, MIN_DELAY_SECONDS, 
 from tests.storage.tcp_proxy import PostgresProxy
 from tests.support.chat.flaky_gateway import FlakyGateway
 from tests.support.database import postgres
+from tests.support.database.pgbouncer import find_pgbouncer
 from tests.support.harness import START
 from tests.support.samples import sample_feature
 
@@ -227,15 +228,21 @@ _NUMBERS = count()
 
 
 def main(names: list[str]) -> int:
-    """Print the results table, and return 1 if anything was lost or duplicated."""
+    """Print the results table. Return 1 if anything was lost or duplicated, and 2 if a program is missing."""
+    if (not names or "failover" in names) and find_pgbouncer() is None:
+        print("The fault `failover` needs PgBouncer (on Debian: apt-get install pgbouncer).", file=sys.stderr)
+        return 2
     total = ZERO_COUNTS
     print("| what fails | how often | accepted meanwhile | lost | repeated without a mark |")
     print("|---|---|---|---|---|", flush=True)
     with ExitStack() as stack:
         make_postgres_url = None
         if not names or {"kills", "failover", "cluster", "commits"}.intersection(names):
-            with suppress(postgres.NoServerError):
+            try:
                 make_postgres_url = partial(stack.enter_context(postgres.run_server()).create_database, empty=True)
+            except postgres.NoServerError as error:
+                print(f"Some of these faults need PostgreSQL: {error}", file=sys.stderr)
+                return 2
         folder = Path(stack.enter_context(TemporaryDirectory(prefix="convenor-")))
         for name, times, scenario in generate_scenarios(names, folder, make_postgres_url):
             counts = asyncio.run(scenario)

@@ -44,10 +44,15 @@ class PgBouncer:
     certificate: Path
 
 
+def find_pgbouncer() -> str | None:
+    """Return the path of the program, or None if it is not installed."""
+    return shutil.which("pgbouncer", path=f"{os.environ['PATH']}:/usr/sbin")
+
+
 @contextmanager
 def start_pgbouncer(database_url: str) -> Iterator[PgBouncer]:
     """Run PgBouncer within this context. Skip the test if it is not installed, unless it is required."""
-    program = shutil.which("pgbouncer", path=f"{os.environ['PATH']}:/usr/sbin")
+    program = find_pgbouncer()
     if program is None:
         assert not os.environ.get(REQUIRE_PGBOUNCER), f"{REQUIRE_PGBOUNCER} is set, but PgBouncer is not installed"
         pytest.skip("PgBouncer is not installed (on Debian: apt-get install pgbouncer)")
