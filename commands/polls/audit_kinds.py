@@ -8,8 +8,9 @@ from bot.framework.audit_kinds import AuditVisibility, OrdinaryAct, PrivilegedAc
 from bot.i18n import Plural, Text
 from storage.audit_kinds import BallotAudit, PollAudit
 
+# OLDER DATA: Never add `link`, which older entries have: it may let anybody into a call. Audit entries are permanent,
+# so this holds for good.
 _WORDING: Final = ("question", "text", "options")
-"""Never `link`, which older entries have: it may let anybody into a call."""
 _DEADLINE_FACTS: Final = ("from", "closes", "rules")
 _EDIT_FACTS: Final = (*_DEADLINE_FACTS, "digest", "agreed_on")
 _POLL_FACTS: Final = (

@@ -20,10 +20,12 @@ class PollEdit:
     """The options that were removed while the votes for the others were kept."""
     hidden_option: str | None = None
     """The removed option whose wording was hidden."""
+    # OLDER DATA: Edits that 0.8.0 stored lack these two. Their readers can rely on them once no poll that 0.8.0 opened
+    # can be open.
     previous_options: tuple[str, ...] = ()
-    """The options before they changed while the votes were kept. Edits stored by 0.8.0 lack them."""
+    """The options before they changed while the votes were kept."""
     previous_digest: str = ""
-    """The digest of the version that the edit replaced, if the poll was open. Edits stored by 0.8.0 lack it."""
+    """The digest of the version that the edit replaced, if the poll was open."""
 
     @property
     def changes_options(self) -> bool:

@@ -47,7 +47,8 @@ def iter_earlier_options(poll: Poll, edits: Sequence[PollChange]) -> Iterator[tu
         if "options" in edit.previous_values:
             options = tuple(edit.previous_values["options"])
         elif edit.changes_options:
-            # Edits stored by 0.8.0 do not say where a removed option stood. At the front, it moves every number.
+            # OLDER DATA: Edits that 0.8.0 stored do not say where a removed option stood. At the front, it moves every
+            # number. This can go once no poll that 0.8.0 opened can be open.
             kept = (option for option in options if option not in edit.added_options)
             options = edit.previous_options or (*edit.removed_options, *kept)
         else:

@@ -164,6 +164,7 @@ def list_review_inbox_items(ctx: Context) -> Iterator[InboxItem]:
     """Yield an inbox item for each of a coordinator's groups that was published without a review."""
     for each in iter_own_group_contexts(ctx):
         group = each.group
+        # OLDER DATA: This inbox item goes with `Group.has_unreviewed_texts`.
         is_unreviewed = group.public_from and groups.get_group_row(ctx.tx, group.id).has_unreviewed_texts
         if each.is_coordinator and is_unreviewed and list_carried_texts(each):
             review = partial(UpdateGroupSettings, public=True, reviewed=_NOT_YET_SEEN)
