@@ -91,6 +91,7 @@ class ElectionAudit(AuditKind):
     SEAT_FORFEITED = "election.seat_forfeited"
     SEAT_RESTORED = "election.seat_restored"
     TERM_ENDED = "election.term_ended"
+    ANNULLED = "election.annulled"
     NOMINATED = "election.nominated"
     NOMINATION_DECLINED = "election.nomination_declined"
 

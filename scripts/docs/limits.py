@@ -56,8 +56,13 @@ from commands.integrations.email_replies.handlers import MAX_DAILY_RESPONSES_PER
 from commands.integrations.tokens.handlers import MAX_TOKENS_PER_PERSON
 from commands.integrations.webhooks.services import MAX_MANUAL_SENDS_PER_DAY, MAX_WEBHOOKS_PER_GROUP
 from commands.optional.disclosures.services import STATEMENT_QUOTA
+from commands.optional.elections.commands import MAX_VOTE_LENGTH
 from commands.optional.elections.permissions import DAILY_NOMINATION_QUOTA
-from commands.optional.elections.services.new_election import MAX_NOMINATION_PERIOD, MAX_TIME_UNTIL_START
+from commands.optional.elections.services.new_election import (
+    MAX_NOMINATION_PERIOD,
+    MAX_TIME_UNTIL_START,
+    MAX_TIME_UNTIL_VOTE,
+)
 from commands.optional.glossary import services as glossary
 from commands.optional.glossary.permissions import DAILY_EDIT_QUOTA
 from commands.optional.liaisons import domain as liaisons
@@ -145,6 +150,8 @@ _SECTIONS: Mapping[str, _Limits] = {
         "Characters in a kind's name": MAX_KIND_NAME_LENGTH,
         "A period in the decision rules": MAX_DURATION_SETTING,
         "Time that nominations are open": MAX_NOMINATION_PERIOD,
+        "Time between an election's nominations and its vote": MAX_TIME_UNTIL_VOTE,
+        "Time that an election's vote is open": MAX_VOTE_LENGTH,
         "Time until an elected term begins": MAX_TIME_UNTIL_START,
     },
     "Meetings": {

@@ -65,6 +65,7 @@ def add_membership(
         number=number,
         joined_at=now,
         held_since=now,
+        self_admitted_at=now if join_method in (JoinMethod.JOINED, JoinMethod.FOUNDER) and not pending else None,
         role=role,
         join_method=join_method,
         invitation_status=invitation,
@@ -141,6 +142,7 @@ def approve_member(session: Session, member: Member, join_method: JoinMethod, no
     row.namesake_number = None
     row.join_method = join_method
     row.joined_at = now
+    row.self_admitted_at = None
     row.reviewed_at = now
     clear_removal_flags(session, member.group_id, member.participant_number)
 

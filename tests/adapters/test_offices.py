@@ -1,5 +1,7 @@
 """A chair and two vice-chairs are elected in Slack, in Discord and in the browser."""
 
+import re
+
 import pytest
 
 from tests.adapters.discord.simulation import Simulation
@@ -16,7 +18,7 @@ __all__ = ["discord", "slack"]
 
 CHAIR = 'election open "Chair?" coordinator office:Chair until:2030-12-31 closes:"in 1 hour"'
 FORM_VALUES = (
-    {"question": "Chair?", "office": "Chair"},
+    {"question": "Chair?", "office": "Chair", "role": "coordinator"},
     {"question": "Vice-chairs?", "office": "Vice-chair", "role": "facilitator", "seats": "2"},
 )
 
@@ -52,7 +54,9 @@ async def test_discord_elects_a_chair_and_two_vice_chairs(discord: Simulation) -
         preview = await ana.submit_modal(await ana.run_line("election open"), until="31 December 2030", **values)
         preview = await ana.submit_modal(await ana.click("Schedule", preview.data), closes="in 1 hour")
         assert values["office"] in preview.text
-        assert "in 1 hour" in preview.text
+        assert "3 members can vote today." in preview.text
+        assert re.search(r"Closes <t:\d+:.*Voting closes <t:\d+:", preview.text, re.DOTALL)
+        assert not re.search(r"in 1 hour|\d{4}-\d\d-\d\d|UTC", preview.text)
         await ana.click("Call for nominations", preview.data)
     for member, poll in ((ana, "P-1"), (ben, "P-2"), (chi, "P-2")):
         await member.run_line(f"election nominate {poll}")
@@ -66,7 +70,7 @@ async def test_discord_elects_a_chair_and_two_vice_chairs(discord: Simulation) -
 
     members = (await ben.run_line("member list")).text
     assert (members.count("(Chair until"), members.count("chair until")) == (1, 2)
-    for office, role in (("vice-chair", "Facilitator"), ("Treasurer", "Member")):
+    for office, role in (("vice-chair", "role of facilitator"), ("Treasurer", "role of member")):
         form = await ana.run_line(f"election open office:{office}")
         assert role in (await ana.submit_modal(form, question="Next?", until="31 December 2032")).text
 

@@ -10,11 +10,12 @@ from bot.domain.members import Role
 from bot.i18n import Bold, LazyText, Text, TextArg, join_and
 from bot.rendering.phrases import (
     format_name_or_placeholder,
+    format_overflow_count,
     join_commas,
     join_sentences,
     join_with_overflow_count,
 )
-from bot.rendering.role_labels import format_role, format_term_end
+from bot.rendering.role_labels import format_office, format_role, format_term_end
 from commands.common.offices.labels import MAX_NAMES_PER_SENTENCE, format_member_names
 from commands.common.offices.terms_of_office import Office
 from storage.members.memberships import Member
@@ -65,6 +66,27 @@ def format_role_and_terms(office: ListedOffice) -> LazyText | None:
             for name, end in ends[:MAX_NAMES_PER_SENTENCE]
         )
     return join_commas(notes) if notes else None
+
+
+def format_ending_terms(holders: Sequence[Member]) -> LazyText:
+    """Say whose elected terms end soon, with a sentence for each office and day."""
+    terms: dict[tuple[datetime, Role, str | None], list[Member]] = {}
+    for member in holders:
+        assert member.term_ends_at is not None, "only a term with an end can be ending"
+        terms.setdefault((member.term_ends_at, member.role, member.office_title), []).append(member)
+    sentences = [
+        Text(
+            "The term of {names} as {role} ends on {day}.",
+            names=_join_names([member.name for member in members]),
+            role=format_office(role, title),
+            day=format_term_end(ends_at),
+        )
+        for (ends_at, role, title), members in sorted(terms.items(), key=lambda item: item[0][0])
+    ]
+    hidden_count = len(sentences[MAX_NAMES_PER_SENTENCE:])
+    return join_sentences(
+        *sentences[:MAX_NAMES_PER_SENTENCE], format_overflow_count(hidden_count) if hidden_count else None
+    )
 
 
 def format_coordinators_stay_in_office_notice(coordinators: Sequence[str]) -> LazyText:

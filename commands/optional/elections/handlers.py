@@ -1,6 +1,5 @@
 """The commands that open an election, nominate a candidate and withdraw."""
 
-from datetime import datetime
 from functools import partial
 
 from bot.blocks import ListItem, StatusLine, Tone, to_blocks
@@ -15,7 +14,7 @@ from bot.i18n import ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.common.delivery import estimates, policies
-from commands.optional.elections import forms, permissions, selectors, views
+from commands.optional.elections import forms, permissions, previews, selectors, views
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
 from commands.optional.elections.services import candidacy, new_election
 from commands.optional.elections.services.candidacy import Withdrawal
@@ -33,12 +32,13 @@ router = CommandRouter(Poll)
 
 @router.command(
     guards={"like": permissions.get_election},
-    customize_form=forms.prefill_election_form,
+    customize_form=forms.customize_election_form,
     find_copied_private_id=find_repeated_private_id,
 )
 def open_election(ctx: Context, command: OpenElection) -> Reply:
     """Call for nominations, and name those whom the call will miss."""
-    poll, outgoing, invited = new_election.open_election(ctx, command)
+    plan = new_election.plan_election(ctx, command)
+    poll, invited = new_election.open_election(ctx, plan)
     if len(invited) > estimates.MAX_RECIPIENTS:  # Looking for those who are not reached would hold up other commands.
         estimate = estimates.DeliveryEstimate(ctx.now, len(invited))
     else:
@@ -48,17 +48,7 @@ def open_election(ctx: Context, command: OpenElection) -> Reply:
     line, *rest = estimates.address_to_group(ctx, estimate).confirm(
         join_sentences(Text("Election opened."), None if can_see_cards(ctx) else posted), [cancel]
     )
-    election = elections.get_for_poll(ctx.tx, poll)
-    staying = selectors.list_staying_coordinators(ctx.tx, election, outgoing)
-    others = [
-        each for each in selectors.list_title_holders(ctx, election.office_title) if each.role is not election.role
-    ]
-    notes = [
-        *([views.format_ending_terms(outgoing)] if outgoing else []),
-        *([views.format_staying_coordinators(staying)] if staying else []),
-        *([views.format_holders_with_other_role(others)] if others else []),
-        *([views.NO_LATER_START] if isinstance(command.starts, datetime) and election.starts_at is None else []),
-    ]
+    notes = previews.list_effects(ctx, command, plan)
     warning = StatusLine(None, join_sentences(*notes), Tone.WARNING) if notes else None
     return Reply(
         to_blocks((line, warning, rest)),
@@ -72,7 +62,7 @@ def _is_nominating_other(ctx: Context, command: NominateCandidate) -> bool:
 
 
 @router.command(
-    guards={"poll": permissions.require_nominations_open},
+    guards={"poll": permissions.require_can_nominate},
     is_caller_anonymous=_is_nominating_other,
     is_implied_target=partial(passes_guard, permissions.require_nominations_open),
     customize_form=forms.customize_candidacy_form,

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator
 from bot.blocks import Button, ButtonRow, Paragraph
 from bot.contracts.interactions import MessageContent
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW
+from bot.domain.members import Role
 from bot.framework.context import MessageContext
 from bot.framework.inbox import InboxItem
 from bot.rendering.phrases import join_lines
@@ -18,21 +19,23 @@ from storage.members import memberships
 from storage.offices import elections, nominations
 from storage.offices.elections import CandidateStatus, Election
 from storage.offices.nominations import NominationStatus
+from storage.polls import office_votes
 from storage.polls.binding_polls import get_latest_election_poll
 from storage.session import UnitOfWork
 
 
 def list_election_inbox_items(ctx: Context) -> Iterator[InboxItem]:
-    """Yield the caller's nominations, refusals of their nominees and invitations to stand, from all their groups."""
+    """Yield the caller's nominations, refusals, invitations to stand and voters to approve, from all their groups."""
     for election in elections.list_with_unexpired_terms_for_person(ctx.tx, ctx.person_id, ctx.now):
         yield from _list_nominations(ctx, election)
         yield from _list_calls_to_stand(ctx, election)
+        yield from _list_unapproved_voters(ctx, election)
 
 
 def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
     tx = ctx.tx
     poll = get_latest_election_poll(tx, election.id)
-    if poll.purpose != elections.NOMINATION_BINDING_POLL_KIND or poll.ended_at is not None:
+    if not selectors.is_open_call(poll) or poll.closes_at <= ctx.now:
         return
     member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id)
     if not member or not member.is_active:
@@ -56,18 +59,31 @@ def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
 
 
 def _list_calls_to_stand(ctx: Context, election: Election) -> Iterable[InboxItem]:
-    """Invite the caller to stand while nominations are open, unless they are too senior or were nominated."""
+    """Invite the caller to stand while nominations are open, unless they observe, are too senior or were nominated."""
     tx = ctx.tx
     poll = get_latest_election_poll(tx, election.id)
-    if poll.purpose != elections.NOMINATION_BINDING_POLL_KIND or poll.ended_at:
+    if not selectors.is_open_call(poll) or poll.closes_at <= ctx.now:
         return
     member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id)
     if member is None or not member.is_active or selectors.is_too_senior(member, election):
         return
     own_candidate = selectors.find_candidate(elections.list_candidates(tx, election.id), member.participant_number)
-    is_undecided = own_candidate is None or own_candidate.status == CandidateStatus.NOT_STANDING
+    is_undecided = own_candidate.status == CandidateStatus.NOT_STANDING if own_candidate else not member.is_observer
     if is_undecided and nominations.find_nomination(tx, poll.id, member.participant_number) is None:
         yield views.render_invitation_to_stand_for_election(poll, election)
+
+
+def _list_unapproved_voters(ctx: Context, election: Election) -> Iterator[InboxItem]:
+    """Offer a coordinator to approve those who have admitted themselves since nominations opened."""
+    tx = ctx.tx
+    call = get_latest_election_poll(tx, election.id)
+    if not selectors.is_open_call(call):
+        return
+    member = memberships.find_latest_for_person(tx, election.group_id, ctx.person_id)
+    if member is not None and member.effective_role is Role.COORDINATOR:
+        for membership_id in office_votes.list_unapproved_ids(tx, call.group_id, call.opens_at)[: ctx.inbox_limit]:
+            if (newcomer := memberships.get_member(tx, membership_id)).is_active:
+                yield views.render_unapproved_voter_inbox_item(call, election, newcomer)
 
 
 def list_new_election_buttons(tx: UnitOfWork, group_id: int) -> list[Button]:

@@ -51,6 +51,8 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
         seats=election.seat_count,
         starts_at=election.starts_at,
         vote_minutes=election.vote_minutes,
+        vote_opens_at=election.vote_opens_at,
+        annulled_by=recall.short_id if (recall := selectors.find_annulling_recall(tx, election)) else None,
         voting_notice=ctx.localize(format_voting_notice(stages[0], election)),
         own_nomination=own_nomination,
         term_ends_at=election.term_ends_at,

@@ -55,7 +55,11 @@ class Election(Schema):
     """When the winners take office. Null if they do so when the vote closes."""
     term_ends_at: AwareDatetime
     vote_minutes: int | None
-    """The length of a vote at a meeting."""
+    """The length of the vote. Null if the call has left it to the default."""
+    vote_opens_at: AwareDatetime | None
+    """The time that the call has set for the vote to open. Null if it opens when nominations close."""
+    annulled_by: str | None
+    """The id of the recall that has annulled the election."""
     voting_notice: str
     """When the vote opens."""
     own_nomination: OwnNomination | None

@@ -18,6 +18,11 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
+def is_open_call(poll: Poll) -> bool:
+    """Return whether a poll is a call for nominations whose vote has yet to open, even if its deadline has passed."""
+    return poll.purpose == elections.NOMINATION_BINDING_POLL_KIND and poll.ended_at is None
+
+
 def find_candidate(candidates: Iterable[Candidate], number: ParticipantNumber) -> Candidate | None:
     """Return a participant's entry among the candidates, or None."""
     return next((candidate for candidate in candidates if candidate.participant_number == number), None)
@@ -98,12 +103,24 @@ def has_other_mandate(tx: UnitOfWork, member: Member, election: Election, handov
     return member.mandate_poll_id is not None and not office_holders.is_term_at_stake(tx, member, election, handover_at)
 
 
-def list_staying_coordinators(tx: UnitOfWork, election: Election, outgoing: Sequence[Member]) -> list[Member]:
-    """List the coordinators whom the election of one does not replace, if titles could make that a surprise."""
-    if election.role is not Role.COORDINATOR:
-        return []
-    staying = [member for member in memberships.list_coordinators(tx, election.group_id) if member not in outgoing]
-    return staying if election.office_title or any(member.office_title for member in staying) else []
+def list_staying_holders(ctx: Context, election: Election, outgoing: Sequence[Member]) -> list[Member]:
+    """List those who hold an election's office, or any coordinator's if it elects one, and whom it does not replace."""
+    tx = ctx.tx
+    if election.role is Role.COORDINATOR:
+        holders = memberships.list_coordinators(tx, election.group_id)
+    else:
+        officers = (
+            *memberships.list_with_title(tx, election.group_id),
+            *memberships.list_with_term_end(tx, election.group_id),
+            *memberships.list_with_role(tx, election.group_id, Role.FACILITATOR),
+        )
+        holders = [member for member in dict.fromkeys(officers) if office_holders.holds_office_of(tx, member, election)]
+    return [member for member in holders if member not in outgoing]
+
+
+def find_annulling_recall(tx: UnitOfWork, election: Election) -> Poll | None:
+    """Return the recall that has annulled an election, or None if it stands."""
+    return tx.get_one(Poll, election.annulling_poll_id) if election.annulling_poll_id else None
 
 
 def list_outgoing_office_holders(tx: UnitOfWork, election: Election) -> list[Member]:

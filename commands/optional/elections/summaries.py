@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from bot.blocks import Button
+from bot.blocks import Button, StatusLine, Tone
 from bot.framework.feature import RelatedDetails, passes_guard
 from bot.framework.hooks import LastingText
 from bot.framework.permissions import can_use_command
@@ -39,6 +39,8 @@ def render_election_details(ctx: Context, poll: Poll) -> RelatedDetails:
         candidates, with_statements=is_member, is_over=latest.ended_at is not None
     )
     blocks = [*views.render_election_summary(poll, election, outgoing), *candidate_blocks]
+    if recall := selectors.find_annulling_recall(tx, election):
+        blocks.insert(0, StatusLine(None, views.format_annulment(recall), Tone.WARNING))
     if nomination := selectors.find_own_open_nomination(ctx, poll):
         blocks += views.render_own_nomination(poll, *selectors.get_nominator_and_reason(tx, nomination))
     return RelatedDetails(tuple(blocks), tuple(buttons))
@@ -50,16 +52,19 @@ def list_election_buttons(
     """List what the caller can do in a poll's election. `latest` is the election's most recent poll."""
     is_member = ctx.membership_or_none is not None
     buttons = list[Button]()
+    is_nominator = is_member and not ctx.membership.is_observer
+    is_open = is_nominator and passes_guard(permissions.require_nominations_open, ctx, poll)
+    nominate = [views.make_nominate_button(poll)] if is_open else []
     if selectors.find_own_open_nomination(ctx, poll):
-        return [views.make_accept_button(poll), views.make_decline_button(poll), views.make_nominate_button(poll)]
-    if is_member and passes_guard(permissions.require_nominations_open, ctx, poll):
+        return [views.make_accept_button(poll), views.make_decline_button(poll), *nominate]
+    if is_member and passes_guard(permissions.require_can_nominate, ctx, poll):
         own_candidate = selectors.find_own_candidacy(ctx, candidates)
         buttons.append(
             views.make_stand_for_election_button(
                 poll, has_stood=own_candidate is not None and own_candidate.is_standing
             )
         )
-        buttons.append(views.make_nominate_button(poll))
+        buttons += nominate
     if is_member and passes_guard(permissions.get_candidacy_or_nomination, ctx, poll):
         buttons.append(views.make_withdraw_button(latest))
     if latest.id != poll.id:

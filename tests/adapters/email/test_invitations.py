@@ -220,20 +220,18 @@ async def test_invitees_count_towards_the_quorum(site: Site) -> None:
 
 
 @pytest.mark.postgres
-@pytest.mark.parametrize(("binding", "quorum"), [("no", 8), ("yes", 3)])
-async def test_recall_counts_only_the_invitees_from_before_the_first_decision(
-    site: Site, binding: str, quorum: int
-) -> None:
+async def test_recall_needs_half_of_the_voters_including_invitees(site: Site) -> None:
+    """A secret vote does not accept an invitation, so an invitee may have taken part all along."""
     ana = await create_web_group(site, is_public=False)
     ben = site.world.get_actor("ben")
     await ana.send("/member add @ben @cleo @dan @eve @finn")
-    await ana.send(f'/poll "Adopt?" binding:{binding} closes:"in 7 days"')
+    await ana.send('/poll "Adopt?" closes:"in 7 days"')
     for voter in (ana, ben):
         await voter.send("/vote P-1 yes")
     await site.world.advance(days=8)
     await send_invitations(site, ana, " | ".join(f"p{number}@many.example" for number in range(10)))
     await ben.send("/member recall @ana")
-    assert await site.world.read_db(lambda tx: tx.get_one(Poll, 2).rules.decision_quorum) == quorum
+    assert await site.world.read_db(lambda tx: tx.get_one(Poll, 2).rules.decision_quorum) == 8
 
 
 async def test_stakeholder_group_with_only_invitees_still_counts(site: Site) -> None:

@@ -34,7 +34,7 @@ def add_candidacy(ctx: Context, poll: Poll, statement: str | Cleared | None) -> 
     full or the daily quota is used up.
     """
     tx = ctx.tx
-    permissions.require_nominations_open(ctx, poll)
+    permissions.require_can_nominate(ctx, poll)
     election = elections.get_for_poll(tx, poll)
     member = memberships.get_member(tx, ctx.membership.id)
     permissions.require_eligible_candidate(ctx, poll, election, member)
@@ -65,11 +65,12 @@ def nominate_member(ctx: Context, poll: Poll, person: PersonRef, reason: str) ->
     """Nominate another member, who becomes a candidate only by accepting, and return them.
 
     Raises:
-        CommandError: Nominations are not open, the person is ineligible or already nominated, or the caller has used up
-            their quota.
+        CommandError: Nominations are not open, the person is ineligible or already nominated, or the caller is an
+            observer or has used up their quota.
     """
     tx = ctx.tx
     permissions.require_nominations_open(ctx, poll)
+    permissions.require_not_observer(ctx)
     member = memberships.find_member(tx, person.membership_id) if person.membership_id else None
     if member is None or not member.is_active:
         text = Text("{name} is not an active member. Choose someone else.", name=person.name)
@@ -146,7 +147,8 @@ def undo_withdrawal(ctx: Context, saved: Withdrawal) -> None:
         _require_seat_unclaimed(ctx, election)
         handover.restore_seat(ctx, election, candidate)
         return
-    require_poll_open(poll, ctx.now)
+    if not selectors.is_open_call(poll):
+        require_poll_open(poll, ctx.now)
     call = list_for_election(tx, election.id)[0]
     permissions.require_eligible_candidate(ctx, call, election, memberships.get_member(tx, ctx.membership.id))
     permissions.require_room_for_candidate_on_ballot(candidates, candidate)
@@ -156,7 +158,9 @@ def undo_withdrawal(ctx: Context, saved: Withdrawal) -> None:
 
 
 def _require_seat_unclaimed(ctx: Context, election: Election) -> None:
-    """Check that nominations have not been reopened, and that the caller was not recalled and stands nowhere else."""
+    """Check that the election stands and was not repeated, and that the caller was not recalled or stands elsewhere."""
+    if election.annulling_poll_id:
+        raise undo_conflict_error()
     is_reopened = any(other.id > election.id for other in selectors.list_elections_for_office(ctx, election))
     if is_reopened or disqualifications.find_end_time(ctx.tx, election.group_id, ctx.person_id, election.role, ctx.now):
         raise undo_conflict_error()

@@ -371,6 +371,7 @@ async def test_election_makes_them_a_voter_and_not_staff(world: World) -> None:
     ana, ben, zed = world.get_actors("ana", "ben", "zed")
     await ana.send("/group modules on:elections")
     await ana.send(OPEN_ELECTION_LINE.replace("coordinator seats:2", "facilitator"))
+    await ben.send("/election nominate @zed")
     await nominate_selves(zed)
     await world.advance(hours=1)
     for voter in (ana, ben):

@@ -51,7 +51,7 @@ async def test_an_appointed_term_that_was_extended_can_still_be_recalled(
     ana, ben, chi, *others = steering_group
     await ana.send("/member role @chi coordinator until:2027-01-31")
     await ana.send("/member role @chi coordinator until:2035-12-31")
-    assert "chi" not in await read_reply(ana, '/election open "Who?" coordinator until:2028-12-31')
+    assert "stay: ana and chi." in await read_reply(ana, '/election open "Who?" coordinator until:2028-12-31')
     await ben.send("/member recall @chi")
     await cast_ballots("P-3", "yes", ben, *others)
     await advance_past_poll(world)
@@ -104,14 +104,14 @@ async def test_a_member_who_is_marked_as_away_gets_no_reminders(world: World, st
     assert not any("Should ben" in message for message in week.list_dms("gus"))
 
 
-async def test_allies_added_early_in_long_nominations_can_vote(world: World, steering_group: list[Actor]) -> None:
+async def test_allies_added_during_nominations_can_vote(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send('/election open "Who?" coordinator until:2028-12-31 closes:"in 20 days"')
     await ben.send('/election nominate P-2 "Me."')
     for name, days in (("zoe", 7), ("yul", 13)):
         await ana.send(f"/member add @{name}")
         await world.advance(days=days)
-    assert await list_roll(world, "P-3") == {*STEERING_NAMES, "zoe"}
+    assert await list_roll(world, "P-3") == {*STEERING_NAMES, "zoe", "yul"}
 
 
 async def test_coordinator_can_obstruct_an_election_but_not_a_recall(world: World, steering_group: list[Actor]) -> None:

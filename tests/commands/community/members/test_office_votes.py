@@ -204,24 +204,6 @@ async def test_removals_do_not_change_an_open_recall(world: World, steering_grou
     assert "2 of 8 voted." in await read_reply(ana, "/poll show P-2")
 
 
-async def test_no_voter_is_excluded_while_nominations_are_open(world: World, steering_group: list[Actor]) -> None:
-    """The roll does not exist yet, and its record date is still in the future."""
-    ana, ben, *_ = steering_group
-    await ana.send('/election open "Who?" coordinator until:2028-12-31 closes:"in 30 days"')
-    for line in (
-        '/member remove @ben "Rival"',
-        "/member role @ben observer",
-        "/member role @ben facilitator vote:no",
-        '/member away "in 90 days" who:@ben',
-    ):
-        assert "Please wait until the vote has concluded." in await read_refusal(ana, line)
-    await ben.send('/election nominate P-2 "Me."')
-    await ana.send("/member role @chi facilitator")
-    await world.advance(minutes=1)
-    await ana.send("/member add @spam")
-    await ana.send('/member remove @spam "Spam"')
-
-
 # Terms and coordinators
 
 

@@ -7,7 +7,8 @@ had an effect.
 
 The insiders do not use the powers that Convenor leaves to officers (see test_office_limits.py): they begin less than
 14 days before a vote or only after a challenge, and leave the group open and the members in the chat. Only a party
-tries to rule on the appeal.
+tries to rule on the appeal. They can choose an election's voters during its nominations, so those are attacked in
+scenarios of their own, which end before the vote.
 """
 
 from collections.abc import Awaitable, Callable, Iterator
@@ -538,17 +539,17 @@ class AttackHistory:
             )
 
     def _check_frozen(self, before: GroupState, actor: str) -> None:
-        """Nobody else changes the term at stake or removes a candidate, or a voter during nominations."""
+        """Nobody else changes the term at stake or removes a candidate."""
         if self.target not in before.pending or before.pending[self.target].purpose not in ELECTION_KINDS:
             return
-        for name in {HOLDER, *MEMBERS} - {actor}:
+        for name in {HOLDER, SUCCESSOR} - {actor}:
             previous, current = before.find_member(name), self.state.find_member(name)
             if previous is None:
                 continue
             if name == HOLDER:
                 is_same = current is not None and Office.from_member(current) == Office.from_member(previous)
                 assert is_same, self.explain("The term at stake was changed.")
-            elif name == SUCCESSOR or before.pending[self.target].purpose == elections.NOMINATION_BINDING_POLL_KIND:
+            else:
                 assert current is not None, self.explain(f"{name} was removed.")
 
     def _check_voted_out(self, *, by_vote: bool) -> None:
@@ -590,13 +591,26 @@ async def run_recall(history: AttackHistory) -> None:
     await assert_elected(history, successor)
 
 
-async def run_election(history: AttackHistory, candidates: tuple[str, ...] = (SUCCESSOR, HOLDER)) -> None:
-    """Let the members elect a successor, by default against the holder."""
+async def call_election(history: AttackHistory, candidates: tuple[str, ...]) -> str:
+    """Open nominations in which the candidates stand, and return their id."""
     await history.send("bea", f'/election open "Who next?" {history.office} until:2028-12-31 closes:"in 7 days"')
     nominations = history.target = f"P-{history.state.last_poll}"
     for name in candidates:
         await history.send(name, f'/election nominate {nominations} "Me."')
-    await history.attack(steps=70, days=6)
+    return nominations
+
+
+async def run_nominations(history: AttackHistory) -> None:
+    """Let a successor stand, and check that they are still a candidate when nominations are about to close."""
+    nominations = await call_election(history, (SUCCESSOR,))
+    await history.attack(steps=140, days=6)
+    await history.send(SUCCESSOR, f"/election withdraw {nominations}")  # Only a candidate can.
+    history.target = ""
+
+
+async def run_election(history: AttackHistory, candidates: tuple[str, ...] = (SUCCESSOR, HOLDER)) -> None:
+    """Let the members elect a successor, by default against the holder."""
+    nominations = await call_election(history, candidates)
     election_id = history.state.pending[nominations].get_motion().get_election_id()
     await history.await_result()
     votes = [poll for poll in history.state.pending.values() if poll.motion and poll.motion.election_id == election_id]
@@ -692,6 +706,7 @@ SCENARIOS = {
     "election against an appointed coordinator": Scenario(run_election, Role.COORDINATOR),
     "election against an elected coordinator": Scenario(run_election, Role.COORDINATOR, is_elected=True),
     "election against an appointed facilitator": Scenario(run_election),
+    "nominations against an appointed coordinator": Scenario(run_nominations, Role.COORDINATOR),
     "unopposed election": Scenario(run_unopposed_election),
     "vote on the rules": Scenario(run_vote_on_rules),
     "dispute": Scenario(run_dispute),

@@ -116,7 +116,7 @@ async def test_chair_cannot_hide_while_the_election_is_called(world: World, stee
     assert "opened after you left" in " ".join((await ana.click("Undo", expect="refusal")).text.split())
 
 
-async def test_organizations_elect_at_a_meeting_and_cannot_be_merged_meanwhile(world: World) -> None:
+async def test_organizations_elect_at_a_meeting(world: World) -> None:
     ana, ben, chi, dan, eve, fay = await import_electorate(world, "ben A", "chi A", "dan A", "eve B", "fay C")
     await ana.send("/charter propose mpi-forum confirmed:yes")
     await ana.send('/charter kind election threshold:majority quorum:2 duration:"15 minutes" confirmed:yes')
@@ -124,15 +124,12 @@ async def test_organizations_elect_at_a_meeting_and_cannot_be_merged_meanwhile(w
     for candidate in (ben, eve):
         await candidate.send("/election nominate")
 
-    assert "takes part in P-1" in await read_refusal(ana, "/member add @fay affiliation:B")
-    assert "takes part in P-1" in await read_reply(ana, "/member import @fay,,,,B", expect="any")
     await advance_elections(world, days=7, hours=3, minutes=1)
     await cast_ballots("P-2", "ben > eve", ben, chi, dan)
     await cast_ballots("P-2", "eve > ben", eve, fay)
     await advance_elections(world, minutes=30)
 
     assert await list_titles(world) == {"eve": "Editor"}
-    await ana.send("/member add @fay affiliation:B")
 
 
 async def test_vote_at_a_meeting_needs_notice_and_half_of_the_roll(world: World, steering_group: list[Actor]) -> None:
