@@ -42,7 +42,7 @@ _NUMBERED: Final = {
 _SEQ: Final = "audit_entry.seq"
 _SHORT_LIVED: Final = ("change_notice",)
 """Tables that refer to what is repeated, but whose old rows the application deletes."""
-_VOUCHED_FOR: Final = ("personal_value", "approved_minutes")
+_VOUCHED_FOR: Final = ("personal_value", "approved_minutes", "minutes_copy")
 """Tables whose texts stay as they are, because the log has their hashes."""
 
 

@@ -137,6 +137,14 @@ class Tabular(Schema):
         """List its header and its rows."""
 
 
+class MarkdownDocument(Schema):
+    """A read model that can have a Markdown file of its own."""
+
+    @abstractmethod
+    def to_markdown(self) -> str | None:
+        """Return the file's text, or None while there is no file."""
+
+
 # Pydantic searches the whole call stack for the source of each `CursorPage[...]`, which slows down every start.
 # A subclass whose fields have docstrings therefore sets `use_attribute_docstrings` itself.
 class CursorPage[S: Schema](Schema, use_attribute_docstrings=False):

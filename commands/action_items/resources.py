@@ -86,6 +86,7 @@ def get_action_item(ctx: Context, command: commands.ShowActionItem) -> schemas.A
         due_date_changes=_list_due_date_changes(ctx, command.action),
         decision_id=decision.short_id if decision else None,
         decision_title=decision.poll.question if decision else None,
+        meeting_id=selectors.find_meeting_id(ctx, command.action),
         next_id=following.short_id if following else None,
         next_reminder_at=_find_next_reminder_time(ctx, command.action),
     )

@@ -28,6 +28,7 @@ from storage.db.base import format_short_id, get_table
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.row_changes import AUDITED_TABLES, AuditedTable, LoggedValue, RowAction, RowChange, RowKey, RowSubject
 from storage.groups.tables import Group, Membership, Participant
+from storage.hashed_texts import HASHED_TEXT_CHECKS
 from storage.polls import ballots
 from storage.polls.ballots import Ballot
 from storage.polls.polls import Poll, PollMotion
@@ -126,6 +127,7 @@ def verify_group(
     comparison = _Comparison(connection, group_id, logged, on_row, names_all_voters=is_for_operator)
     comparison.compare_tables()
     comparison.compare_counts()
+    comparison.compare_texts()
     return VerificationReport(name, log, tuple(comparison.differences), comparison.difference_count)
 
 
@@ -408,6 +410,15 @@ class _Comparison:
                 row := self._count_difference(AUDITED_TABLES[_POLL_TABLE.name], (poll["id"],), {})
             ):
                 self.differences.append(Text("{row}: its result was not counted from the logged votes.", row=row))
+
+    def compare_texts(self) -> None:
+        """Compare the texts whose hashes are facts in the log, such as approved minutes."""
+        for check in HASHED_TEXT_CHECKS:
+            for difference in check(self._connection, self._group_id):
+                self._on_row()
+                self.difference_count += difference is not None
+                if difference and self.difference_count <= MAX_NAMED_DIFFERENCES:
+                    self.differences.append(difference)
 
     def _compare_table(self, audited: AuditedTable) -> None:
         unseen_keys = set(self._logged.list_keys(audited))

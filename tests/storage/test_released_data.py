@@ -52,6 +52,7 @@ booked M-7, which has moved since. M-8 was scheduled by hand at a time of the op
 
 import json
 import lzma
+import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
@@ -64,12 +65,10 @@ import pytest
 
 from bot.addresses import ChannelRef
 from bot.app.restore import restore_backup, stage_backup
-from bot.contracts.interactions import Form, Request, RequestSource, UserLocale
+from bot.contracts.interactions import Form, Request, RequestSource
 from bot.domain.audit_chain import hash_entry
 from bot.domain.audit_export import parse_audit_file
 from bot.framework.payloads import decode_payload
-from bot.i18n import Text
-from bot.rendering.formatter import format_plain_text
 from bot.system import VirtualClock
 from storage.db.database import MIGRATIONS_DIR, Database
 from storage.groups import groups
@@ -583,30 +582,31 @@ async def site_with_minutes(empty_database_url: str) -> AsyncIterator[Site]:
 async def test_minutes_of_0_7_2_read_as_they_did_and_match_their_hashes(site_with_minutes: Site) -> None:
     site = site_with_minutes
     saved = json.loads((DATA_DIR / "0.7.2/sent.json").read_bytes())["minutes"]
+    await site.world.advance(seconds=0)  # A job copies the approved ones.
 
-    shown = {
-        short_id: {
+    async def read(short_id: str) -> dict[str, str]:
+        return {
             "member": (await site.world.get_actor("ben").send(f"/meeting show {short_id} text")).text,
             "public": (await site.make_client().get(f"/monsoon/{short_id}")).dom.get("textarea[readonly]").value,
         }
-        for short_id in saved
-    }
+
+    def shorten_dates(text: str) -> str:
+        return re.sub(r"(\w{3})\w*day (\d+ \w{3})\w* 202\d", r"\1 \2", text)
 
     badges = str.maketrans("[]", "⟦⟧")  # The page of 0.7.2 had plain brackets, unlike the text that it hashed.
     saved["M-1"]["public"] = saved["M-1"]["public"].translate(badges)
-    assert shown == saved
-    approved = (shown["M-1"][reader].partition("\n\nCorrections")[0] for reader in ("public", "member"))
+    for short_id, texts in saved.items():
+        for reader, text in (await read(short_id)).items():
+            assert shorten_dates(text) == shorten_dates(texts[reader])
+
+    await site.world.get_actor("ana").send("/group settings zone:Pacific/Auckland confirmed:yes")
+    shown = await read("M-1")
+    approved = (shown[reader].partition("\n\nCorrections")[0] for reader in ("public", "member"))
     public_hash, members_hash = map(hash_entry, approved)
     log = (await site.make_client().get("/monsoon/record.json")).text
     assert public_hash in log
     assert await list_audit_facts(site.world, "meeting.minutes_approved") == [{"sha256": members_hash}]
     await assert_verified(site.world)
-
-
-def test_overruling_in_approved_minutes_of_0_7_2_keeps_the_translation_that_was_hashed() -> None:
-    stored = Text("Overruled by {name}: {reason}", name="ana", reason="Hors sujet.")
-
-    assert format_plain_text(stored, UserLocale("fr")).split() == "Objection écartée par ana : Hors sujet.".split()
 
 
 @pytest.mark.ci

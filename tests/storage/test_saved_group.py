@@ -12,10 +12,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from sqlmodel import select
 
 from bot.domain.audit_chain import hash_entry
 from bot.domain.audit_export import compare_with_older_log, parse_audit_file
 from storage.db.database import Database
+from storage.optional.meetings.minutes import MinutesCopy
 from storage.services.group_export import import_group
 from storage.services.migrate import migrate_database
 from tests.adapters.email.imap_server import ReplyMailbox, open_reply_mailbox
@@ -31,8 +33,8 @@ from tests.support.web.site import Site, get_email_text, open_site
 pytestmark = pytest.mark.parametrize(
     "folder", sorted(DATA_DIR.glob("*/harbour")), ids=lambda folder: folder.parent.name
 )
-MAY_DIFFER = re.compile(r"label|explanation|summary|privacy_|[._]actions\.|M-3\.minutes")
-"""The API's fields that have wording or offered commands, and the empty draft of some minutes."""
+MAY_DIFFER = re.compile(r"label|explanation|summary|privacy_|[._]actions\.|M-3\.minutes|M-2\.minutes\.text")
+"""The API's fields that have wording or offered commands, the empty draft of some minutes, and another as text."""
 FOLLOWING_WEEK = """
 ben: /objection respond O-2 "Small boats are exempt." changes
 eve: /objection withdraw O-2
@@ -125,6 +127,9 @@ async def list_changes(site: Site, saved: dict[str, Any]) -> list[str]:
 async def assert_life_goes_on(site: Site, saved: dict[str, Any]) -> None:
     """Finish what was open, let a week pass, and correct and erase older records."""
     world = site.world
+    await world.advance(seconds=0)
+    copies = await world.read_db(lambda tx: tx.exec(select(MinutesCopy.text)).all())
+    assert saved["api"]["meetings/M-1"]["minutes"]["text"] in copies
     for name, button in (("ben", "P-2 Yes"), ("cleo", "P-2 Yes"), ("dan", "P-3 Agree"), ("ben", "M-1 View minutes")):
         await click_button(world.get_actor(name), saved["buttons"][button])
     await play(site, FOLLOWING_WEEK)

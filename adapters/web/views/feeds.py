@@ -1,4 +1,4 @@
-"""Machine-readable versions of a page: Atom, CSV and JSON."""
+"""Machine-readable versions of a page: Atom, CSV, JSON and Markdown."""
 
 import csv
 from collections.abc import Iterable, Mapping, Sequence
@@ -12,7 +12,8 @@ from pydantic_core import to_json
 
 from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import get_timezone
-from bot.domain.schemas import CsvCell, CursorPage, Exportable, FeedEntry, Listable, Schema, Tabular
+from bot.domain.schemas import CsvCell, CursorPage, Exportable, FeedEntry, Listable, MarkdownDocument, Schema, Tabular
+from bot.errors import not_found_error
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.rendering.formatter import format_plain_text
@@ -43,6 +44,8 @@ def list_extensions(schema: type[Schema]) -> list[str]:
     """List the formats of a page whose main read model has this schema."""
     if issubclass(schema, Tabular):
         return ["json", "csv"]
+    if issubclass(schema, MarkdownDocument):
+        return ["json", "md"]
     if issubclass(schema, CursorPage):
         return ["json", "csv", "atom"] if issubclass(_get_item_schema(schema), Listable) else ["json"]
     return ["json"]
@@ -54,10 +57,19 @@ def _get_item_schema(schema: type[Schema]) -> type[Schema]:
 
 
 def render_page_file(extension: str, models: Mapping[str, Schema | None], source: FeedSource) -> Response:
-    """Render a page's read models as JSON, or its first one in another format of `list_extensions`."""
+    """Render a page's read models as JSON, or its first one in another format of `list_extensions`.
+
+    Raises:
+        CommandError: It has no Markdown yet.
+    """
     if extension == "json":
         return _render_json(source, models)
     main = next(iter(models.values()))
+    if isinstance(main, MarkdownDocument):
+        if (text := main.to_markdown()) is None:
+            raise not_found_error(Text("Page not found."))
+        disposition = f'attachment; filename="{source.page_path.rpartition("/")[2]}.md"'
+        return Response(text, media_type="text/markdown", headers={"Content-Disposition": disposition})
     if isinstance(main, Tabular):
         return _render_csv(([*map(remove_isolates, row)] for row in main.to_rows()), source)
     assert isinstance(main, CursorPage)

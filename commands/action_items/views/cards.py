@@ -249,6 +249,7 @@ def render_details(
     now: datetime,
     *,
     is_public: bool,
+    meeting_id: str | None = None,
 ) -> tuple[Block, ...]:
     """Render an action item's details, with the buttons that the viewer may use.
 
@@ -257,6 +258,7 @@ def render_details(
         access: The viewer's relation to it.
         viewer: The viewer's membership, if they have one.
         is_public: Whether the viewer is outside the group. The link to the source message is then hidden.
+        meeting_id: The meeting from which it arose.
     """
     facts = FieldList(
         [
@@ -264,6 +266,7 @@ def render_details(
             (Text("Label"), item.label or None),
             (Text("Original message"), None if is_public else item.link),
             (Text("Follow-up to"), Code(item.poll_short_id) if item.poll_short_id else None),
+            (Text("Agreed in meeting"), Code(meeting_id) if meeting_id else None),
         ]
     )
     shows_progress = item.has_parts and item.ended_at is None

@@ -13,6 +13,7 @@ from storage.account import change_notices
 from storage.audit_kinds import PollAudit
 from storage.objections import comments, objections
 from storage.objections.objections import Objection, ObjectionStatus, ResponseDisposition
+from storage.polls import agreements
 from storage.session import UnitOfWork
 
 MAX_OBJECTIONS_READ = 200
@@ -69,7 +70,8 @@ def list_edited_proposal_inbox_items(ctx: Context) -> Iterable[InboxItem]:
         ):
             yield cards.render_edit_prompt(objection, text_change)
         elif entry := versions.find_list_change_since_last_word(ctx.tx, objection):
-            yield cards.render_attendance_prompt(objection, entry.seq, entry.actor_number)
+            is_listed = objection.author_number in agreements.get_attendee_numbers(ctx.tx, objection.poll.id)
+            yield cards.render_attendance_prompt(objection, entry.seq, entry.actor_number, is_listed=is_listed)
 
 
 def _is_edited_since(tx: UnitOfWork, objection: Objection) -> bool:

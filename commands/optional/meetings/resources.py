@@ -6,15 +6,16 @@ from typing import Final
 
 from bot.blocks import Block, Button, Footnote, Paragraph, Quote
 from bot.dates.timezones import to_local_date
-from bot.domain.schemas import PAGE_SIZE, CursorPage, make_series_details
+from bot.domain.schemas import PAGE_SIZE, Action, CursorPage, make_series_details
 from bot.framework.calls import button_for
 from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query, make_action
-from bot.i18n import Bold, LazyText, Text, verbatim_text
+from bot.i18n import LazyText, Text, verbatim_text
 from bot.rendering.formatter import format_plain_text
-from bot.rendering.phrases import format_text_or_erased_placeholder, split_lines
+from bot.rendering.phrases import format_text_or_erased_placeholder
 from commands.common.context import Context
 from commands.optional.meetings import commands, permissions, schemas
+from commands.optional.meetings.domain.minutes_document import PART_HEADINGS, Section, SectionKind
 from commands.optional.meetings.domain.series_dates import LISTED_DATES
 from commands.optional.meetings.schemas import MeetingFilters, MeetingListItem
 from commands.optional.meetings.selectors import agenda, details, in_session
@@ -25,6 +26,7 @@ from commands.optional.meetings.selectors.write_up import is_written_up
 from commands.optional.meetings.views import cards, minutes_text
 from commands.optional.meetings.views.in_session import MAX_WAITING_SPEAKERS_NAMED_ON_CARD
 from commands.optional.meetings.views.later_dates import make_plan_button
+from commands.optional.meetings.views.minutes_markdown import render_markdown
 from storage.members.references import get_person_refs
 from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.agenda_items import AgendaItem
@@ -172,15 +174,22 @@ def _describe_running(ctx: Context, meeting: Meeting) -> dict[str, object]:
 
 def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
     view = compile_visible_minutes(ctx, meeting)
-    _, *parts, last = view.list_sections()
-    sections = [_make_section(ctx, part) for part in (*parts, *view.list_correction_sections())]
+    document = view.make_document()
+    sections = [*document.sections, *filter(None, [view.correction_section])]
     has_part_buttons = meeting.approved_at is None and is_written_up(ctx.tx, meeting)
+    locale = details.get_copy_locale(ctx, meeting)
+    group_url = f"{web.url}/{ctx.group.address}" if (web := ctx.web_links) else ""
     minutes = schemas.Minutes(
-        status_label=ctx.localize(view.format_status()),
-        times_label=ctx.localize(last) if parts else None,
-        summary=ctx.localize(last if view.is_empty else view.format_summary()),
-        sections=_add_part_actions(ctx, meeting, sections) if has_part_buttons else sections,
-        text=format_plain_text(view.format_full_text(), details.get_copy_locale(ctx, meeting)),
+        status_label=ctx.localize(view.format_footer()),
+        times_label=ctx.localize(document.closing) if document.sections else None,
+        summary=ctx.localize(document.closing if view.is_empty else view.format_summary()),
+        sections=_make_draft_sections(ctx, meeting, sections)
+        if has_part_buttons
+        else [_make_section(ctx, section) for section in sections],
+        since_approval=_make_section(ctx, view.later_section) if view.later_section else None,
+        text=format_plain_text(view.format_full_text(), locale),
+        is_exact_copy=bool(view.approved and view.approved.exact_text),
+        markdown=render_markdown(view, locale, group_url),
     )
     buttons = [*details.list_correction_buttons(ctx, view)]
     added = [AgendaEntry(cards.format_item_title(item), item) for item in view.agenda_items if item.author_number]
@@ -194,29 +203,24 @@ def _describe_cancelled(ctx: Context, meeting: Meeting) -> dict[str, object]:
     return {"actions": list_allowed_actions(ctx, buttons)}
 
 
-def _add_part_actions(
-    ctx: Context, meeting: Meeting, sections: Sequence[schemas.MinutesSection]
-) -> list[schemas.MinutesSection]:
+def _make_draft_sections(ctx: Context, meeting: Meeting, sections: Sequence[Section]) -> list[schemas.MinutesSection]:
     """Give each part of draft minutes its button. An empty part is added if the caller can fill it in."""
-    written = {section.title: section for section in sections if section.is_part}
+    written = {section.kind: section for section in sections}
     parts = []
-    for heading, button in zip(minutes_text.PART_HEADINGS, minutes_text.make_part_buttons(meeting), strict=True):
-        part = written.get(ctx.localize(heading)) or _make_section(ctx, heading)
+    for (kind, heading), button in zip(PART_HEADINGS.items(), minutes_text.make_part_buttons(meeting), strict=True):
         action = next(iter(list_allowed_actions(ctx, [button])), None)
-        if action or part.title in written:
-            parts.append(part.model_copy(update={"action": action}))
-    return [*parts, *(section for section in sections if not section.is_part)]
+        if action or kind in written:
+            parts.append(_make_section(ctx, written.get(kind, Section(kind, heading)), action))
+    return [*parts, *(_make_section(ctx, section) for section in sections if section.kind not in PART_HEADINGS)]
 
 
-def _make_section(ctx: Context, part: LazyText) -> schemas.MinutesSection:
-    """Convert a part of the minutes. They are stored as text, in which a bold first line is a heading."""
-    lines = [*split_lines(part)]
-    title = lines.pop(0) if any(isinstance(arg, Bold) for arg in lines[0].args.values()) else None
+def _make_section(ctx: Context, section: Section, action: Action | None = None) -> schemas.MinutesSection:
     return schemas.MinutesSection(
-        title=ctx.localize(title) if title else None,
-        lines=[*map(ctx.localize, lines)],
-        blocks=tuple(block for line in lines for block in _render_line(line)),
-        is_part=title in (*minutes_text.PART_HEADINGS, minutes_text.CORRECTIONS_HEADING),
+        title=ctx.localize(section.heading) if section.heading else None,
+        lines=[*map(ctx.localize, section.lines)],
+        blocks=tuple(block for line in section.lines for block in _render_line(line)),
+        is_part=section.kind is not SectionKind.TOPIC,
+        action=action,
     )
 
 

@@ -70,7 +70,7 @@ async def crawl_pages(world: World) -> dict[str, WebPage]:
         responses[address] = response
         queue += [url.partition("#")[0] for url in response.dom.hrefs if not url.startswith("#")]
         if "." not in path and response.status == 200:
-            queue += [f"{path}.{kind}" for kind in ("atom", "csv", "json", "html", "ics")]
+            queue += [f"{path}.{kind}" for kind in ("atom", "csv", "json", "html", "ics", "md")]
     return responses
 
 

@@ -42,6 +42,7 @@ from bot.i18n import (
     Link,
     LongDate,
     Plural,
+    Preformatted,
     Quoted,
     ShortDateTime,
     ShortDay,
@@ -74,6 +75,7 @@ PLAIN_ARGS: st.SearchStrategy[TextArg] = st.one_of(
     st.builds(AccountRef, TEXT, TEXT, TEXT),
     st.builds(ChannelRef, TEXT, TEXT, TEXT, TEXT),
     TEXT.map(Code),
+    TEXT.map(Preformatted),
     st.builds(Symbol, TEXT, TEXT),
 )
 
@@ -195,6 +197,7 @@ def test_strategies_cover_every_block_and_argument_type() -> None:
         AccountRef,
         ChannelRef,
         Code,
+        Preformatted,
         Bold,
         Changed,
         Link,

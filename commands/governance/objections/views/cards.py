@@ -14,6 +14,7 @@ from bot.ids import ParticipantNumber
 from bot.rendering.phrases import (
     format_participant,
     format_text_or_erased_placeholder,
+    join_sentences,
 )
 from commands.common.delivery import policies
 from commands.governance.objections.commands import (
@@ -224,6 +225,8 @@ def render_resolve_or_maintain_prompt(objection: Objection, changes: Sequence[Pa
     deadline = None if poll.is_draft or poll.ended_at else Text("{text}.", text=_format_response_deadline(poll))
     lead = Text("Response to your dispute") if objection.is_about_record else Text("Response to your objection")
     item = replace(item, lead=lead, note=response, detail=to_blocks([deadline]))
+    if objection.is_dispute:  # Silence would end the record without a decision.
+        item = replace(item, policy=replace(item.policy, needs_deadline_reminder=True))
     if not changes:
         return item
     if poll.rules.has_fallback_vote or poll.rules.silence_quorum:  # An edit after the response is news too.
@@ -298,16 +301,28 @@ def render_edit_prompt(objection: Objection, text_change: TextChange) -> InboxIt
     )
 
 
-def render_attendance_prompt(objection: Objection, seq: int, editor: ParticipantNumber | None) -> InboxItem:
-    """Render the inbox item that asks whether a record's shorter list, logged as `seq`, resolves a dispute."""
+def render_attendance_prompt(
+    objection: Objection, seq: int, editor: ParticipantNumber | None, *, is_listed: bool
+) -> InboxItem:
+    """Render the inbox item that asks whether a dispute stands after the entry `seq` has shortened a record's list.
+
+    `is_listed` says whether the record still lists its author. They are reminded, because silence blocks the record.
+    """
     resolve, _ = make_resolve_or_maintain_buttons(objection)
-    news = Text("Somebody has been taken off the list of those present. Does this resolve your dispute?")
+    question = (
+        Text("Somebody has been taken off the list of those present. Does this resolve your dispute?")
+        if is_listed
+        else Text("The list of those present has been corrected, and you are not on it. Does your dispute still stand?")
+    )
+    effect = Text("Unless you mark it as resolved, the record ends without a decision.")
     lead = _format_response_deadline(objection.poll)
     return replace(
-        _make_inbox_item(objection, lead, news, resolve, make_details_button(objection.poll)),
+        _make_inbox_item(
+            objection, lead, join_sentences(question, effect), resolve, make_details_button(objection.poll)
+        ),
         row_button=None,
         sender_number=editor,
-        policy=replace(policies.OBJECTION, privacy=Privacy.PUBLIC),
+        policy=replace(policies.OBJECTION, privacy=Privacy.PUBLIC, needs_deadline_reminder=True),
         version=f"edit {seq}",
     )
 

@@ -10,7 +10,7 @@ from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.optional.meetings import commands, forms, permissions
 from commands.optional.meetings.selectors import in_session
-from commands.optional.meetings.services import corrections, minutes
+from commands.optional.meetings.services import approval, corrections, minutes
 from commands.optional.meetings.views import minutes_text
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
@@ -55,8 +55,8 @@ def _confirm_approval(ctx: Context, command: commands.ApproveMinutes, draft_key:
     return render_confirmation(commands.ApproveMinutes, draft_key, note=join_sentences(*unlisted) if unlisted else None)
 
 
-@router.command(guards={"meeting": minutes.require_approvable}, render_confirmation=_confirm_approval)
+@router.command(guards={"meeting": approval.require_approvable}, render_confirmation=_confirm_approval)
 def approve_minutes(ctx: Context, command: commands.ApproveMinutes) -> Reply:
     """Mark a meeting's minutes as approved, in the caller's name."""
-    minutes.approve_minutes(ctx, command.meeting)
+    approval.approve_minutes(ctx, command.meeting)
     return Reply.from_text(Text("Minutes marked as approved."), minutes_text.make_read_minutes_button(command.meeting))

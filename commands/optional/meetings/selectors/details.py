@@ -83,7 +83,7 @@ def _render_meeting(ctx: Context, meeting: Meeting, section: MinutesFormat | Non
 
 
 def get_copy_locale(ctx: Context, meeting: Meeting) -> UserLocale:
-    """Return the language and zone in which minutes are copied. Approved ones were hashed in the group's."""
+    """Return the language and zone in which minutes are copied. Approved ones have the group's."""
     return replace(ctx.group.locale, now=ctx.now) if meeting.approved_at else ctx.locale
 
 

@@ -74,7 +74,7 @@ async def test_disputer_is_asked_and_gets_time(world: World, members, route: str
     await remove_cleo(world, route)
 
     assert await get_deadline(world) > deadline
-    assert "Does this resolve your dispute?" in (await cleo.send("/inbox")).text
+    assert "you are not on it. Does your dispute still stand?" in (await cleo.send("/inbox")).text
     await cleo.send("/objection resolve O-1")
     await ana.click("Undo", expect="refusal")
 

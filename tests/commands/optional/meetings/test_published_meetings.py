@@ -57,8 +57,8 @@ async def test_w3c_working_group_call_produces_equivalent_minutes(world: World) 
         f"{number}. {agenda_item}" for number, agenda_item in enumerate(AGENDA_ITEMS, 1)
     ]
     assert actions.splitlines()[1:] == [
-        "Correct the text about labels · uma · Wed 16 Dec",
-        "Change how text becomes data · uma · Wed 16 Dec",
+        "Correct the text about labels · uma · Wednesday 16 December 2026",
+        "Change how text becomes data · uma · Wednesday 16 December 2026",
     ]
 
 
@@ -83,7 +83,7 @@ async def test_gnso_council_minutes_are_approved_after_two_weeks(world: World) -
 
     # Approved minutes no longer change, and the audit log holds their hash.
     approved = (await chair.send("/meeting show M-1 text")).text
-    assert "clerk · 2027-01-07" in approved
+    assert "clerk · Thursday 7 January 2027" in approved
     (entry,) = await list_audit_facts(world, "meeting.minutes_approved")
     assert entry["sha256"] == audit_chain.hash_entry(approved)
     await clerk.send("/settings zone:Asia/Tokyo language:fr")

@@ -1,0 +1,149 @@
+"""The structure of the minutes, from which their text, their page and their Markdown are all made."""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from enum import StrEnum
+from typing import Final
+
+from bot.addresses import MessageRef
+from bot.dates.series import format_day
+from bot.dates.timezones import to_local_date
+from bot.frozen import frozen
+from bot.i18n import (
+    Badge,
+    Bold,
+    Code,
+    LazyText,
+    Link,
+    LongDate,
+    Plural,
+    ShortDateTime,
+    ShortDay,
+    Text,
+    TextArg,
+    TextList,
+    map_text_args,
+)
+from bot.rendering.phrases import join_lines
+
+
+class SectionKind(StrEnum):
+    """What a section of the minutes is. Approved minutes store the values."""
+
+    ATTENDANCE = "attendance"
+    DECISIONS = "decisions"
+    ACTION_ITEMS = "action items"
+    NOTES = "notes"
+    CORRECTIONS = "corrections"
+    LATER_EVENTS = "later events"
+    TOPIC = "topic"
+    """A subsection of the notes, such as an agenda item."""
+
+
+def format_heading(title: LazyText) -> LazyText:
+    """Format a heading as a chat shows it."""
+    return Text("{title}", title=Bold(title))
+
+
+PART_HEADINGS: Final = {
+    SectionKind.ATTENDANCE: format_heading(Text("Attendance")),
+    SectionKind.DECISIONS: format_heading(Text("Decisions")),
+    SectionKind.ACTION_ITEMS: format_heading(Text("Action items")),
+    SectionKind.NOTES: format_heading(Text("Notes")),
+}
+"""The parts that a secretary fills in, in the order of the minutes."""
+
+
+@frozen
+class Section:
+    """A heading and its lines. Only a topic can lack the heading."""
+
+    kind: SectionKind
+    heading: LazyText | None
+    lines: tuple[LazyText, ...] = ()
+
+    @property
+    def text(self) -> LazyText:
+        """All of it as one paragraph."""
+        return join_lines(self.heading, *self.lines)
+
+    def map_texts(self, transform: Callable[[LazyText], LazyText]) -> Section:
+        """Return a copy in which the heading and each line are transformed."""
+        return Section(self.kind, self.heading and transform(self.heading), tuple(map(transform, self.lines)))
+
+
+@frozen
+class MinutesDocument:
+    """The minutes from their title to their last line."""
+
+    title: LazyText
+    sections: tuple[Section, ...]
+    closing: LazyText
+    """The times of the meeting or, if there are no sections, that nothing was recorded."""
+
+    def list_paragraphs(self) -> list[LazyText]:
+        """List the title, each section and the closing line."""
+        return [self.title, *(section.text for section in self.sections), self.closing]
+
+    def map_texts(self, transform: Callable[[LazyText], LazyText]) -> MinutesDocument:
+        """Return a copy in which every text is transformed."""
+        sections = tuple(section.map_texts(transform) for section in self.sections)
+        return MinutesDocument(transform(self.title), sections, transform(self.closing))
+
+    def map_args(self, transform: Callable[[TextArg], TextArg]) -> MinutesDocument:
+        """Return a copy in which the arguments of every text are transformed, as by `map_text_args`."""
+        return self.map_texts(lambda text: map_text_args(text, transform))
+
+    def omit_entities(self, is_hidden: Callable[[str], bool], placeholder: LazyText) -> MinutesDocument:
+        """Return a copy without the lines that quote a hidden entity. A heading that does so gets the `placeholder`."""
+
+        def quotes_hidden(text: LazyText | None) -> bool:
+            return text is not None and any(map(is_hidden, iter_quoted_ids(text)))
+
+        sections = (
+            replace(
+                section,
+                heading=placeholder if quotes_hidden(section.heading) else section.heading,
+                lines=tuple(line for line in section.lines if not quotes_hidden(line)),
+            )
+            for section in self.sections
+        )
+        return replace(self, sections=tuple(sections))
+
+
+def iter_quoted_ids(arg: TextArg, *, is_in_badge: bool = False) -> Iterator[str]:
+    """Yield the short ids of the entities that a text quotes: a line links to them, and a heading has their badge."""
+    match arg:
+        case Link(target=MessageRef() as page):
+            yield page.message
+        case Code(str() as short_id) if is_in_badge:
+            yield short_id
+        case Badge() | Bold():
+            yield from iter_quoted_ids(arg.content, is_in_badge=isinstance(arg, Badge))
+        case Text() | Plural() | TextList():
+            for part in arg.items if isinstance(arg, TextList) else arg.args.values():
+                yield from iter_quoted_ids(part, is_in_badge=is_in_badge)
+
+
+def join_paragraphs(paragraphs: Sequence[LazyText]) -> LazyText:
+    """Join paragraphs with empty lines. The hashes of approved minutes cover this layout."""
+    first, *others = paragraphs
+    return join_lines(first, *(Text("\n{item}", item=part) for part in others))
+
+
+def spell_out_dates(text: LazyText) -> LazyText:
+    """Write every date in full, and every time with its zone, so that a text is clear anywhere and years later."""
+
+    def spell_out(arg: TextArg) -> TextArg:
+        match arg:
+            case ShortDateTime():
+                return arg.instant
+            case ShortDay(timezone=""):
+                return LongDate(arg.instant)
+            case ShortDay():  # Its zone may be a member's own, which approved minutes must not keep.
+                day = format_day(to_local_date(arg.instant, arg.timezone))
+                return LongDate(day.instant, day.timezone)
+            case _:
+                return arg
+
+    return map_text_args(text, spell_out)

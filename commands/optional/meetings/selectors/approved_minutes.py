@@ -1,0 +1,70 @@
+"""Reading approved minutes, and what has become of their decisions since."""
+
+from collections.abc import Iterable
+from functools import cache
+
+from bot.framework import visibility
+from bot.i18n import LazyText, ShortDay, Text, TextArg
+from bot.ids import ParticipantNumber
+from bot.parse.tokenizer import parse_short_id_number
+from bot.rendering.page_links import link_title_to_entity_page
+from commands.common.context import Context
+from commands.governance.decisions.selectors.history import get_histories
+from commands.governance.decisions.views.history import format_event, format_event_label
+from commands.optional.meetings.domain.minutes_document import MinutesDocument, format_heading
+from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, PLACEHOLDER_PREFIX, deserialize_minutes
+from commands.optional.meetings.views import cards
+from commands.optional.meetings.views.minutes_text import ApprovedVersion
+from storage import audit
+from storage.decisions import decisions
+from storage.optional.meetings import minutes as stored_minutes
+from storage.optional.meetings.meetings import Meeting
+from storage.session import UnitOfWork
+
+
+def find_approved_version(ctx: Context, meeting: Meeting) -> ApprovedVersion | None:
+    """Return a meeting's approved minutes as the caller may see them, or None for a draft.
+
+    Once the wording of a poll is hidden, outsiders get neither the lines that quote it nor the exact copy. That is
+    decided at each reading, so it also holds for a poll that was hidden earlier, and ends when the hiding is undone.
+    """
+    stored = stored_minutes.find_minutes(ctx.tx, meeting.id) if meeting.approved_at else None
+    if stored is None:
+        return None
+    is_public = ctx.membership_or_none is None
+    document = read_document(ctx.tx, meeting, stored.public_text if is_public else stored.text)
+    is_hidden = cache(lambda short_id: not visibility.is_short_id_visible(ctx, short_id))
+    visible = document.omit_entities(is_hidden, format_heading(cards.HIDDEN_AGENDA_ITEM_PLACEHOLDER))
+    if visible != document:
+        return ApprovedVersion(visible, is_erased=True)
+    copy = ctx.tx.get(stored_minutes.MinutesCopy, (meeting.id, is_public))
+    return ApprovedVersion(document, copy.text, is_erased=not copy.text) if copy else ApprovedVersion(document)
+
+
+def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocument:
+    """Parse one stored version of a meeting's minutes, and look up its names and personal texts."""
+
+    @cache
+    def look_up(placeholder: str) -> TextArg:
+        field, _, number = placeholder.removeprefix(PLACEHOLDER_PREFIX).partition(" ")
+        if field == PARTICIPANT_FIELD:
+            return audit.get_participant_name(tx, meeting.group_id, ParticipantNumber(int(number))) or Text("Someone")
+        return audit.find_personal_value(tx, meeting.group_id, int(number), field) or Text("(text erased)")
+
+    return deserialize_minutes(stored).map_args(
+        lambda arg: look_up(arg) if isinstance(arg, str) and arg.startswith(PLACEHOLDER_PREFIX) else arg
+    )
+
+
+def list_later_events(tx: UnitOfWork, group_id: int, short_ids: Iterable[str], approval_seq: int) -> list[LazyText]:
+    """Describe what has happened since the approval to the decisions of the polls among `short_ids`, oldest first."""
+    numbers = {parse_short_id_number(short_id, "p") for short_id in short_ids if short_id.startswith("P-")}
+    minuted = [decision for number in numbers if (decision := decisions.find_by_poll_number(tx, group_id, number))]
+    histories = get_histories(tx, minuted)
+    events = [(event, decision) for decision in minuted for event in histories[decision.id] if event.seq > approval_seq]
+    lines = []
+    for event, decision in sorted(events, key=lambda pair: (pair[0].seq, pair[1].id)):
+        title = link_title_to_entity_page(decision.poll.question, group_id, decision.short_id)
+        label = Text("{before} · {item}", before=title, item=format_event_label(event))
+        lines.append(format_event(event, label, ShortDay(event.occurred_at)))
+    return lines

@@ -1,0 +1,154 @@
+"""Approving the minutes, and keeping the exact texts whose hashes are in the audit log."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from bot.domain import audit_chain
+from bot.errors import CommandError
+from bot.framework import visibility
+from bot.framework.events import ParticipantErasing
+from bot.i18n import TextArg
+from bot.rendering.formatter import format_plain_text
+from commands.common.context import Context
+from commands.optional.meetings import permissions
+from commands.optional.meetings.domain import stored_minutes
+from commands.optional.meetings.domain.minutes_document import MinutesDocument, join_paragraphs, spell_out_dates
+from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, make_placeholder
+from commands.optional.meetings.selectors import minutes
+from commands.optional.meetings.selectors.approved_minutes import read_document
+from storage import audit
+from storage.engine.scheduled_jobs import JobType
+from storage.members import people
+from storage.optional.audit_kinds import MeetingAudit
+from storage.optional.meetings import agenda_items, meetings
+from storage.optional.meetings import minutes as approved_minutes
+from storage.optional.meetings.meetings import Meeting
+from storage.optional.meetings.minutes import ApprovedMinutes, MinutesCopy
+from storage.services import contributions
+from storage.session import UnitOfWork
+
+# OLDER DATA: Only a migration schedules this job. It can go when the data of 0.8.0 need no longer be opened.
+COPY_OLDER_MINUTES_JOB = JobType[Meeting]("minutes copy", "meeting")
+
+
+def require_approvable(ctx: Context, meeting: Meeting) -> None:
+    """Check that a meeting's minutes can be approved.
+
+    Raises:
+        CommandError: They are not a draft, or one of their records can still be disputed.
+    """
+    permissions.require_draft_minutes(ctx, meeting)
+    draft = minutes.compile_minutes(ctx.registry, ctx.tx, meeting, ctx.now)
+    if draft.open_records:
+        raise CommandError(draft.format_status())
+
+
+def approve_minutes(ctx: Context, meeting: Meeting) -> None:
+    """Approve and store a meeting's minutes, and add their hash to the audit log.
+
+    If the public version differs, only members see the hash of theirs. Anyone could otherwise use it to
+    find out by trial who sent apologies.
+    """
+    complete = minutes.compile_minutes(ctx.registry, ctx.tx, meeting, ctx.now)
+    group = ctx.group
+    public = visibility.make_public_context(ctx, group)
+    is_public = group.public_from is not None and visibility.is_entity_visible(public, "meeting", meeting)
+    nameless = replace(complete, excused_names=(), taken_off_names=dict.fromkeys(complete.taken_off_names, ()))
+    redacted = minutes.compile_visible_minutes(public, meeting) if is_public else nameless
+    documents = [version.make_document().map_texts(spell_out_dates) for version in (complete, redacted)]
+    stored = _store_documents(ctx.tx, meeting, *documents)
+    members_text, public_text = (_format_exact_text(ctx.tx, meeting, document) for document in documents)
+    members_hash, public_hash = map(audit_chain.hash_entry, (members_text, public_text))
+    logged_hash = public_hash if is_public else members_hash
+    members = {"sha256": members_hash} if members_hash != logged_hash else None
+    audit.log_event(ctx, MeetingAudit.MINUTES_APPROVED, meeting, {"sha256": logged_hash}, member_facts=members)
+    _add_copies(ctx.tx, stored, {False: members_text, True: public_text}, {False: members_hash, True: logged_hash})
+    meeting.approved_at = ctx.now
+    meetings.mark_changed(ctx.tx, meeting, ctx.now)
+
+
+def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
+    """Render minutes that an older release has approved, and keep each text that still matches its logged hash."""
+    tx = ctx.tx
+    stored = approved_minutes.find_minutes(tx, meeting.id)
+    if stored is None or tx.get(MinutesCopy, (meeting.id, False)) or tx.get(MinutesCopy, (meeting.id, True)):
+        return
+    texts = {
+        is_public: _format_exact_text(tx, meeting, read_document(tx, meeting, text))
+        for is_public, text in ((False, stored.text), (True, stored.public_text))
+    }
+    _add_copies(
+        tx, stored, texts, approved_minutes.get_logged_hashes(tx.connection(), meeting.group_id, meeting.number)
+    )
+
+
+def erase_copies(ctx: Context, event: ParticipantErasing) -> None:
+    """Erase the exact copies that have a participant's name or words. They are found by reference, never by name."""
+    copies = approved_minutes.list_copy_references(ctx.tx, event.group_id)
+    if not copies:
+        return
+    values = contributions.iter_participant_values(ctx.tx, event.group_id, event.participant_number)
+    erased = {make_placeholder(PARTICIPANT_FIELD, event.participant_number)} | {
+        make_placeholder(value.field, value.seq)
+        for value in values
+        if value.field not in contributions.ERASURE_EXEMPT_FIELDS
+    }
+    approved_minutes.erase_copies(ctx.tx, [key for key, names in copies.items() if not erased.isdisjoint(names)])
+
+
+def _format_exact_text(tx: UnitOfWork, meeting: Meeting, document: MinutesDocument) -> str:
+    locale = people.get_group(tx, meeting.group_id).locale
+    return format_plain_text(join_paragraphs(document.list_paragraphs()), locale)
+
+
+def _add_copies(tx: UnitOfWork, stored: ApprovedMinutes, texts: Mapping[bool, str], hashes: Mapping[bool, str]) -> None:
+    """Store the texts for which the log vouches. `texts` and `hashes` are by whether they are the public version."""
+    # Namesakes share one placeholder, so that alone would miss one of them.
+    present = [row.participant_number for row in meetings.list_attendance(tx, stored.meeting_id) if row.arrived_at]
+    for is_public, text in texts.items():
+        if audit_chain.hash_entry(text) == hashes.get(is_public):
+            placeholders = stored_minutes.find_placeholders(stored.public_text if is_public else stored.text)
+            placeholders.update(make_placeholder(PARTICIPANT_FIELD, number) for number in present)
+            tx.add(
+                MinutesCopy(
+                    meeting_id=stored.meeting_id, is_public=is_public, text=text, placeholders=(*sorted(placeholders),)
+                )
+            )
+
+
+def _store_documents(
+    tx: UnitOfWork, meeting: Meeting, document: MinutesDocument, public_document: MinutesDocument
+) -> ApprovedMinutes:
+    """Store the members' and the public version of the minutes, with placeholders for personal values."""
+    texts: set[str] = set()
+
+    def collect(arg: TextArg) -> TextArg:
+        texts.update([arg] if isinstance(arg, str) else [])
+        return arg
+
+    document.map_args(collect)
+    placeholders = {}
+    for item in agenda_items.list_for_meeting(tx, meeting.id):
+        if item.text_seq:
+            placeholders[item.text] = make_placeholder("text", item.text_seq)
+    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
+    for personal in audit.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
+        if personal.value in texts:
+            placeholders[personal.value] = make_placeholder(personal.field, personal.seq)
+    names = audit.get_participant_names(tx, meeting.group_id)
+    attendees = [row.participant_number for row in meetings.list_attendance(tx, meeting.id)]
+    officers = filter(None, (meeting.chair_number, meeting.note_taker_number))
+    placeholders |= {  # Of two namesakes, the one on the attendance list is meant.
+        names[number]: make_placeholder(PARTICIPANT_FIELD, number)
+        for number in (*names, *officers, *attendees)
+        if names[number]
+    }
+
+    def serialize(version: MinutesDocument) -> str:
+        return stored_minutes.serialize_minutes(
+            version.map_args(lambda arg: placeholders.get(arg, arg) if isinstance(arg, str) else arg)
+        )
+
+    stored = ApprovedMinutes(meeting_id=meeting.id, text=serialize(document), public_text=serialize(public_document))
+    tx.add(stored)
+    return stored

@@ -1,0 +1,124 @@
+"""Approved minutes keep the text that was hashed, until a part of it is erased or hidden."""
+
+from dataclasses import replace
+
+import pytest
+import sqlalchemy as sa
+from sqlmodel import select
+
+from bot.domain import audit_chain
+from storage.optional.meetings.minutes import MinutesCopy
+from tests.support.database.verification import assert_verified
+from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.poll_group import list_audit_facts
+
+ERASED = "erased or hidden"
+
+
+async def approve(world: World, language: str = "en") -> list[Actor]:
+    """Approve M-1. Ana, Ben and a guest came, Ben wrote a note, Cleo sent apologies, and Dan is not named."""
+    ana, ben, cleo, dan = await create_group(world)
+    await ana.send(f"/group settings zone:Asia/Kolkata language:{language} confirmed:yes")
+    await ana.send('/meet "Council" "2026-12-17 15:00" duration:2h')
+    await cleo.send("/meeting rsvp M-1 apologies")
+    await world.advance(days=20)
+    await ana.send('/meeting rsvp present who:"@ana @ben" others:"Zoe Guest" meeting:M-1')
+    await ben.send('/minutes add M-1 "We thank dan.\nمرحبا <b>@everyone</b>"')
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    return [ana, ben, cleo, dan]
+
+
+async def is_as_hashed(world: World, reader: Actor) -> bool:
+    text = (await reader.send("/meeting show M-1 text")).text
+    return await list_audit_facts(world, "meeting.minutes_approved") == [{"sha256": audit_chain.hash_entry(text)}]
+
+
+@pytest.mark.parametrize("language", ["en", "ar", "zh"])
+@pytest.mark.parametrize("setting", ["zone:Africa/Nairobi", "language:fr"])
+async def test_group_settings_leave_the_text_alone(world: World, language: str, setting: str) -> None:
+    ana, *_ = await approve(world, language)
+
+    await ana.send(f"/group settings {setting} confirmed:yes")
+
+    assert await is_as_hashed(world, ana)
+    await assert_verified(world)
+
+
+async def test_new_display_name_leaves_the_text_alone(world: World) -> None:
+    ana, ben, *_ = await approve(world)
+    request = ben.make_request("/settings zone:Europe/Oslo")
+    info = replace(request.platform_info, name="Ben (on holiday)", is_name_current=True)
+
+    await ben.submit_request(replace(request, platform_info=info))
+
+    assert "Ben (on holiday)" in (await ana.send("/member list")).text
+    assert await is_as_hashed(world, ana)
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize(
+    ("erasure", "is_kept"),
+    [
+        ("ben: /privacy erase confirmed:yes", False),
+        ("cleo: /privacy erase confirmed:yes", False),
+        ('ana: /privacy anonymise "Zoe Guest" confirmed:yes', False),
+        ("dan: /privacy erase confirmed:yes", True),
+    ],
+)
+async def test_erasure_empties_only_the_copies_that_refer_to_the_person(
+    world: World, erasure: str, is_kept: bool
+) -> None:
+    ana, *_ = await approve(world)
+    name, _, line = erasure.partition(": ")
+
+    await world.get_actor(name).send(line)
+
+    assert any(await world.read_db(lambda tx: tx.exec(select(MinutesCopy.text)).all())) is is_kept
+    assert await is_as_hashed(world, ana) is is_kept
+    assert (ERASED in (await ana.send("/minutes M-1")).text) is not is_kept
+    await assert_verified(world)
+
+
+@pytest.mark.postgres
+async def test_verification_notices_a_changed_copy(world: World) -> None:
+    ana, *_ = await approve(world)
+
+    await world.app.store.write(lambda tx: tx.exec(sa.update(MinutesCopy).values(text="We agreed to everything.")))
+
+    assert "The minutes of M-1 are not those that were approved." in (await ana.send("/audit verify")).text
+
+
+async def test_copy_has_one_style_of_dates_and_every_deadline_its_hour(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/meet thursday 14:00")
+    await world.advance(days=2, hours=5, minutes=10)
+    await ana.send('/poll "Tea?" closes:"8 december 12:00"')
+    await ana.send('/action add "Buy tea" due:"9 december 15:30"')
+    await ana.send('/action add "Buy cups" due:"10 december"')
+    await world.advance(hours=2)
+    draft = (await ana.send("/meeting show M-1 text")).text
+
+    await ana.send("/minutes approve M-1 confirmed:yes")
+
+    assert (await ana.send("/meeting show M-1 text")).text == draft
+    assert "closing Tuesday 8 December 2026, 12:00 UTC: Tea?" in draft
+    assert "Buy tea · ana · Wednesday 9 December 2026, 15:30 UTC\nBuy cups · ana · Thursday 10 December 2026\n" in draft
+
+
+async def test_later_fate_of_a_decision_is_shown_beside_the_text(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/meet "Call" yesterday 15:00 confirmed:yes')
+    await ana.send('/minutes write M-1 who:@ana,@ben,@cleo decisions:"Rent the hall" confirmed:yes')
+    await world.advance(days=7)
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    assert "Since the approval" not in (await ana.send("/minutes M-1")).text
+    await ana.send('/agreed "Rent a tent" today present:@ana @ben @cleo')
+    await world.advance(days=7)
+
+    await ana.send("/decision supersede D-1 by:D-2")
+
+    assert (
+        "Since the approval\nTue 15 Dec · Rent the hall · Superseded by D-2." in (await ana.send("/minutes M-1")).text
+    )
+    assert await is_as_hashed(world, ana)
