@@ -14,6 +14,7 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.domain.polls.methods import VotingMethod
+from bot.i18n import Text
 from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 from storage.db.base import EPOCH, format_short_id, get_relationship
 from storage.db.session import Session
@@ -31,6 +32,7 @@ class RecordKind(StrEnum):
     POLL = "poll"
     DECISION = "decision"
     ACTION_ITEM = "action"
+    MEETING = "meeting"
 
 
 class PassageKind(Enum):
@@ -43,6 +45,8 @@ class PassageKind(Enum):
     ANSWER = auto()
     REASON = auto()
     NOTE = auto()
+    AGENDA_ITEM = auto()
+    MINUTE_NOTE = auto()
 
 
 class Passage(NamedTuple):
@@ -59,7 +63,7 @@ class Passage(NamedTuple):
 
 @dataclass(slots=True)
 class Record:
-    """A poll, a decision or an action item, with its texts."""
+    """A poll, a decision, an action item or a meeting, with its texts."""
 
     kind: RecordKind
     short_id: str
@@ -68,6 +72,8 @@ class Record:
     passages: list[Passage]
     poll_id: int | None = None
     action_state: ActionItemStatus | None = None
+    state_label: Text | None = None
+    """Only for a meeting."""
 
 
 def list_poll_records(

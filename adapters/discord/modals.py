@@ -132,7 +132,10 @@ def _format_label(text: LazyText, locale: UserLocale) -> str:
 def _render_field(field: FormField, label: str, locale: UserLocale) -> ui.Label[Any]:
     field = long_fields.fit_to_input(field, MAX_TEXT_INPUT_LENGTH)
     hint = (
-        field.error or field.hint or (_DATE_HINT if field.field_type in (FieldType.DATETIME, FieldType.DAY) else None)
+        field.error
+        or field.hint
+        or field.preface
+        or (_DATE_HINT if field.field_type in (FieldType.DATETIME, FieldType.DAY) else None)
     )
     description = truncate_text(_format_line(hint, locale), MAX_FIELD_DESCRIPTION_LENGTH) if hint else None
     return ui.Label(text=label, description=description, component=_render_input(field, locale))

@@ -287,10 +287,11 @@ def _render_input(field: FormField, locale: UserLocale, *, is_redrawn: bool) -> 
         block["element"]["action_id"] = f"{INPUT_ACTION_ID}:{crc32(field.value.encode())}"
     if field.hint is not None:
         block["hint"] = render_plain_text_object(field.hint, locale, limits.MAX_INPUT_LABEL_LENGTH)
+    blocks = [*render_blocks([Footnote(field.preface)], locale), block] if field.preface else [block]
     if field.error is None:
-        return [block]
+        return blocks
     error = truncate_text(format_mrkdwn(field.error, locale), limits.MAX_INPUT_LABEL_LENGTH)
-    return [block, {"type": "context", "elements": [make_mrkdwn_object(error)]}]
+    return [*blocks, {"type": "context", "elements": [make_mrkdwn_object(error)]}]
 
 
 def _render_element(field: FormField, locale: UserLocale) -> Json:

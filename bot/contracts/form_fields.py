@@ -75,6 +75,8 @@ class FormField:
     field_type: FieldType = FieldType.TEXT
     required: bool = False
     hint: LazyText | None = None
+    preface: LazyText | None = None
+    """One line to refer to while filling it in, which is shown above it. Discord cuts it to the length of a hint."""
     value: str = ""
     """The initial value, as a user would type it."""
     choices: tuple[Suggestion, ...] = ()

@@ -90,7 +90,8 @@ TABLES_WITHOUT_DATES = {"digest_schedule": "An issue cannot be edited or cancell
 NOT_ABOUT_DATES = {
     **dict.fromkeys(("action done", "poll close"), "It finishes one date, as is usual."),
     **dict.fromkeys(("note edit", "note hide", "note delete", "answer remove"), "No later date copies those."),
-    **dict.fromkeys(("agenda edit", "agenda remove"), "Each meeting has its own agenda."),
+    **dict.fromkeys(("agenda edit", "agenda remove"), "Only a standing item repeats, and its receipt says so."),
+    "agenda postpone": "It moves one item, and names the call that gets it.",
     **dict.fromkeys(("poll start", "election withdraw"), "Such a poll never repeats."),
     **dict.fromkeys(("reminder snooze", "rotation pause"), "It names the time until which the series rests."),
 }

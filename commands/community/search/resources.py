@@ -14,7 +14,7 @@ RESULTS_PER_PAGE: Final = 20
 
 
 def search_group(ctx: Context, command: Search, filters: SearchFilters) -> SearchPage:
-    """Search the group's polls, decisions and action items, with their discussions and notes."""
+    """Search the group's polls, decisions, action items and meetings, with their discussions and notes."""
     words = matching.parse_words(filters.q)
     found = records.list_matching_records(ctx, words)
     counts = Counter(record.kind for record in found)

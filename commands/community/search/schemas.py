@@ -35,13 +35,13 @@ class SearchSnippet(Schema):
 
 
 class SearchResult(Schema):
-    """A poll, a decision or an action item."""
+    """A poll, a decision, an action item or a meeting."""
 
     id: str
     kind: RecordKind
     title: list[TextSpan]
     dated_at: AwareDatetime
-    """When it was opened, decided or created."""
+    """When it was opened, decided or created, or when a meeting starts."""
     state_label: str
     tone: OutcomeTone | None
     """Null if it has not ended."""

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Sequence
 from functools import partial
-from typing import Final
 
 from bot.blocks import Block, Button, Footnote, Paragraph, Quote
 from bot.dates.timezones import to_local_date
@@ -31,13 +30,6 @@ from storage.members.references import get_person_refs
 from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.agenda_items import AgendaItem
 from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpResponse
-
-_STATE_LABELS: Final = {
-    MeetingStatus.PLANNED: Text("Scheduled", context="meeting"),
-    MeetingStatus.RUNNING: Text("In progress", context="meeting"),
-    MeetingStatus.ENDED: Text("Adjourned", context="meeting"),
-    MeetingStatus.CANCELLED: Text("Cancelled", context="meeting"),
-}
 
 
 def list_meetings(ctx: Context, command: commands.ListMeetings, filters: MeetingFilters) -> CursorPage[MeetingListItem]:
@@ -116,7 +108,6 @@ def _describe_planned(ctx: Context, meeting: Meeting) -> dict[str, object]:
     buttons = view.list_buttons(
         can_manage=permissions.can_manage_meeting(ctx, meeting),
         can_remove=agenda.can_change_agenda_items(ctx, meeting, entries),
-        can_reuse=bool(agenda.list_reusable_titles(ctx.tx, meeting)),
     )
     actions = list_allowed_actions(ctx, buttons)
     return fields | {
@@ -144,7 +135,10 @@ def _describe_running(ctx: Context, meeting: Meeting) -> dict[str, object]:
     items = []
     for number, item in enumerate(view.agenda_items, 1):
         take_up = make_action(view.make_take_up_button(Text("Take up"), str(number)), ctx.localize)
+        status = agenda.find_open_tasks_status(ctx, meeting, item)
         changes = {
+            "detail": ctx.localize(status) if status else None,
+            "actions": _list_item_actions(ctx, meeting, number, item),
             "is_current": item.id == view.current_item.id,
             "take_up": take_up if is_chair and item.taken_up_at is None else None,
         }
@@ -195,7 +189,7 @@ def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
     added = [AgendaEntry(cards.format_item_title(item), item) for item in view.agenda_items if item.author_number]
     if meeting.approved_at is None and agenda.can_change_agenda_items(ctx, meeting, added):
         buttons += cards.make_item_buttons(meeting)
-    return {"minutes": minutes, "actions": list_allowed_actions(ctx, buttons)}
+    return {"agenda": _list_held_items(ctx, meeting), "minutes": minutes, "actions": list_allowed_actions(ctx, buttons)}
 
 
 def _describe_cancelled(ctx: Context, meeting: Meeting) -> dict[str, object]:
@@ -234,8 +228,7 @@ def _render_line(line: LazyText) -> tuple[Block, ...]:
 
 def _make_planned_item(ctx: Context, meeting: Meeting, number: int, entry: AgendaEntry) -> schemas.AgendaItem:
     if entry.stored_item:
-        can_change = entry.stored_item.author_number and agenda.can_change_agenda_items(ctx, meeting, [entry])
-        actions = list_allowed_actions(ctx, cards.make_item_buttons(meeting, str(number)) if can_change else ())
+        actions = _list_item_actions(ctx, meeting, number, entry.stored_item)
         return _make_stored_item(ctx, entry.stored_item).model_copy(update={"actions": actions})
     if not agenda.is_item_visible(ctx, entry.related_short_ids, None):
         return _make_generated_item(ctx, cards.HIDDEN_AGENDA_ITEM_PLACEHOLDER)
@@ -243,6 +236,24 @@ def _make_planned_item(ctx: Context, meeting: Meeting, number: int, entry: Agend
         return _make_generated_item(ctx, entry.text, entry.related_short_ids)
     title = format_text_or_erased_placeholder(entry.suggested_item_title)
     return _make_generated_item(ctx, title, entry.related_short_ids, entry.status)
+
+
+def _list_item_actions(ctx: Context, meeting: Meeting, number: int, item: AgendaItem) -> list[Action]:
+    is_editable = meeting.state != MeetingStatus.RUNNING and meeting.approved_at is None
+    can_edit = is_editable and permissions.can_change_item(ctx, meeting, item)
+    buttons = [*cards.make_item_buttons(meeting, str(number))] if can_edit else []
+    if permissions.can_put_off_item(ctx, meeting, item):
+        buttons.insert(0, cards.make_put_off_button(meeting, str(number)))
+    return list_allowed_actions(ctx, buttons)
+
+
+def _list_held_items(ctx: Context, meeting: Meeting) -> list[schemas.AgendaItem]:
+    """List the agenda of an ended meeting, unless it had only any other business."""
+    items = agenda_items.list_for_meeting(ctx.tx, meeting.id)
+    return [
+        _make_stored_item(ctx, item).model_copy(update={"actions": _list_item_actions(ctx, meeting, number, item)})
+        for number, item in enumerate(items if len(items) > 1 else (), 1)
+    ]
 
 
 def _make_generated_item(
@@ -266,6 +277,10 @@ def _make_stored_item(ctx: Context, item: AgendaItem) -> schemas.AgendaItem:
         author_name=ctx.localize_optional(item.author.name) if item.author else None,
         duration_minutes=item.duration_minutes,
         related_ids=list(item.short_ids),
+        is_standing=item.is_standing,
+        is_put_off=item.put_off_at is not None,
+        put_off_from=item.put_off_from.short_id if item.put_off_from else None,
+        remark=ctx.localize(remark) if (remark := cards.format_item_remark(item)) else None,
         is_current=False,
     )
 
@@ -275,7 +290,7 @@ def _make_list_item(ctx: Context, meeting: Meeting) -> MeetingListItem:
         id=meeting.short_id,
         title=ctx.localize(cards.format_meeting_title(meeting, ctx.group.name)),
         state=meeting.state,
-        state_label=ctx.localize(_STATE_LABELS[meeting.state]),
+        state_label=ctx.localize(cards.STATE_LABELS[meeting.state]),
         starts_at=meeting.starts_at,
         duration_minutes=meeting.duration_minutes,
         recurrence_label=ctx.localize(
@@ -312,6 +327,7 @@ RESOURCES = (
     Mutation("meetings/{meeting}/notes", commands.AddMinuteNote, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/agenda/edit", commands.EditAgendaItem, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/agenda/next", commands.TakeUpAgendaItem, returns="meetings/{meeting}"),
+    Mutation("meetings/{meeting}/agenda/postpone", commands.PutOffAgendaItem, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/agenda/remove", commands.RemoveAgendaItem, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/adjourn", commands.AdjournMeeting, returns="meetings/{meeting}"),
     Mutation("meetings/{meeting}/apologies", commands.SendApologies, returns="meetings/{meeting}"),

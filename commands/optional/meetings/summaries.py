@@ -14,6 +14,7 @@ from bot.i18n import ShortDateTime, ShortDay, Text, to_text, verbatim_text
 from commands.optional.meetings.commands import CancelMeeting, EditMeetingSeries
 from commands.optional.meetings.domain import timing
 from commands.optional.meetings.domain.series_dates import CALENDAR_DATES
+from commands.optional.meetings.selectors.agenda import format_item_key
 from commands.optional.meetings.selectors.meetings import find_scheduled_meeting
 from commands.optional.meetings.selectors.minutes import compile_minutes
 from commands.optional.meetings.selectors.series import iter_unplanned_dates, list_later_dates
@@ -22,7 +23,7 @@ from commands.polls.domain.time_slots import parse_time_slot_option
 from commands.polls.summaries.publishing import make_edit_and_cancel_buttons
 from storage import publication
 from storage.members import people
-from storage.optional.meetings import meetings, speakers
+from storage.optional.meetings import agenda_items, meetings, speakers
 from storage.optional.meetings import series as stored_series
 from storage.optional.meetings.meetings import MeetingStatus, SchedulingPoll
 from storage.optional.meetings.minutes import list_write_up_times
@@ -119,7 +120,7 @@ def summarize_for_overview(context: SummaryContext[UnitOfWork]) -> Iterable[Summ
 
 
 def list_lasting_texts(tx: UnitOfWork, group_id: int, now: datetime) -> Iterator[LastingText]:
-    """Yield the meeting series, and the time polls that may still book a meeting under their title."""
+    """Yield the meeting series, their standing items, and the time polls that may still book a meeting."""
     timezone = tx.get_group(group_id).timezone
     for template in stored_series.list_series(tx, group_id):
         meeting = stored_series.get_next_or_last(tx, template)
@@ -130,6 +131,15 @@ def list_lasting_texts(tx: UnitOfWork, group_id: int, now: datetime) -> Iterator
             )
             first = stored_series.get_first(tx, template)
             yield LastingText(meeting.short_id, (template.title,), (edit, cancel), first.short_id)
+    for item in agenda_items.list_waiting(tx, group_id):
+        if item.template and item.text:
+            meeting = stored_series.get_next_or_last(tx, item.template)
+            is_planned = meeting.state == MeetingStatus.PLANNED
+            yield LastingText(
+                meeting.short_id,
+                (item.text,),
+                cards.make_item_buttons(meeting, format_item_key(item)) if is_planned else (),
+            )
     is_module_on = "meetings" in tx.get_group(group_id).modules
     for poll in publication.list_time_polls(tx, group_id):
         stored = tx.get(SchedulingPoll, poll.id)

@@ -47,3 +47,22 @@ async def test_invitee_gets_no_agenda(site: Site) -> None:
     assert "Budget" in read_emails(AMINA_EMAIL)
     assert "Plenary" in read_emails(KAJA)
     assert "Budget" not in read_emails(KAJA)
+
+
+async def test_reminder_has_the_standing_items_and_the_readers_tasks(site: Site) -> None:
+    ana = await create_web_group(site)
+    await add_web_member(site)
+    await ana.send('/meet "Call" "every wednesday 14:00"')
+    await ana.send('/agenda add M-1 "Apologies" standing:yes')
+    await ana.send('/action "Draft the <b>licence" who:"Amina Diallo"')
+    await ana.send('/action "Order tea" @ana')
+    await site.world.advance(days=7)
+    site.mail_server.take_emails()
+
+    await site.world.advance(days=6)
+
+    (email,) = (email for email in site.mail_server.take_emails() if "Your open tasks" in get_email_text(email))
+    assert "1. Apologies\n2. Open tasks\nYour open tasks\n• Draft the <b>licence" in get_email_text(email).replace(
+        "\r", ""
+    )
+    assert "<b>licence" not in get_email_html(email)

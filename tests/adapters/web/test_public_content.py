@@ -34,6 +34,7 @@ NEVER_STORED_AS_TYPED = {
     "action import": "meeting",
     "agenda edit": "item",
     "agenda next": "item",
+    "agenda postpone": "item",
     "agenda remove": "item",
     "call": "kind",
     "charter kind": "name duration",  # They become overrides, which are part of the rules.

@@ -128,15 +128,18 @@ async def test_a_subgroup_is_named_in_public_only_once_its_own_page_has_opened(w
         assert ("Gardeners" in report.text) is is_named
 
 
-async def test_reusing_an_agenda_from_private_times_says_so(world: World) -> None:
+async def test_making_a_private_agenda_item_standing_says_so(world: World) -> None:
     ana = await create_group(world)
     await ana.send('/meeting schedule about:Call when:"every thursday 10:00"')
     await ana.send('/agenda add meeting:M-1 text:"Dismiss the gardener"')
     await publish_group(ana)
-    await world.advance(days=2)
-    form = await ana.open_form("/agenda add meeting:M-2 reuse:yes")
-    assert get_notice(form) == COPY_NOTICE.replace("P-1", "M-1")
-    await ana.submit_form(form, text="Dismiss the gardener")
+    await ana.send("/agenda postpone M-1 1")
+    await world.advance(days=3)
+    pages = PublicPages(world.app.engine, "")
+    assert "Item that is not public" in (await fetch_public_page(pages, "/tea/M-2")).text
+    question = await ana.send("/agenda edit M-2 1 standing:yes", expect="prompt")
+    assert COPY_NOTICE.replace("P-1", "M-1") in question.text
+    await ana.click("Make them public")
     assert "gardener" in (await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/M-2")).text
 
 

@@ -209,6 +209,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
         "email reply choice",
         "agenda remove item",
         "agenda edit item",
+        "agenda postpone item",
         "agenda next item",
         "glossary add term",
         "webhook add url",

@@ -4,5 +4,7 @@ import re
 
 
 def remove_agendas(text: str) -> str:
-    """Remove the meetings' agendas, which may repeat the titles of other rows."""
-    return re.sub(r"\nAgenda(\n\d\. .*)+(\nAnd \d+ more\.)?", "", text)
+    """Remove the meetings' agendas and their reader's tasks, which may repeat the titles of other rows."""
+    return re.sub(
+        r"\n(Agenda(\n\d+ standing items?)?(\n\d+\. .*)+|Your open tasks(\n• .*)+)(\nAnd \d+ more\.)?", "", text
+    )

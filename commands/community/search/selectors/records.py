@@ -1,9 +1,10 @@
 """Finding the records that match a search, with their states and snippets."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from itertools import chain
 from typing import Final
 
+from bot.framework.hooks import ExtensionPoint
 from bot.i18n import Text, verbatim_text
 from bot.rendering.phrases import format_name_or_placeholder, format_participant
 from commands.common.context import Context
@@ -17,6 +18,9 @@ from storage import search
 from storage.action_items import ActionItemStatus
 from storage.objections.objections import Objection
 from storage.search import Passage, PassageKind, Record
+
+search_records_hook: Final = ExtensionPoint[Callable[[Context], list[Record]]]()
+"""`(ctx)`: the records of an optional feature, with only those texts that the caller may read."""
 
 _ACTION_STATES: Final = {
     ActionItemStatus.OPEN: (Text("Open", context="action"), None),
@@ -34,6 +38,8 @@ def list_matching_records(ctx: Context, words: Sequence[str]) -> list[Record]:
     records += search.list_action_records(
         ctx.tx, ctx.group.id, ctx.visible_since, with_notes=not ctx.sees_only_public_content
     )
+    for list_records in ctx.registry.get_hooks(search_records_hook):
+        records += list_records(ctx)
     return matching.rank_records(records, words)
 
 
@@ -58,9 +64,11 @@ def make_results(ctx: Context, records: Sequence[Record], words: Sequence[str]) 
 def _list_states(ctx: Context, records: Sequence[Record]) -> list[tuple[str, OutcomeTone | None]]:
     polls = search.list_polls(ctx.tx, records)
     summaries = {row.id: summary for row, summary in zip(polls, summarize_polls(ctx, polls), strict=True)}
-    states = []
+    states: list[tuple[str, OutcomeTone | None]] = []
     for record in records:
-        if record.action_state:
+        if record.state_label:
+            states.append((ctx.localize(record.state_label), None))
+        elif record.action_state:
             label, tone = _ACTION_STATES[record.action_state]
             states.append((ctx.localize(label), tone))
         elif record.poll_id:
@@ -80,6 +88,10 @@ def _make_snippet(
     elif passage.kind is PassageKind.ANSWER:
         label = Text("Answer from {name}", name=format_name_or_placeholder(passage.author_name))
         page = record.short_id
+    elif passage.kind is PassageKind.AGENDA_ITEM:
+        label, page = Text("Agenda item"), record.short_id
+    elif passage.kind is PassageKind.MINUTE_NOTE:
+        label, page = Text("Note by {name}", name=format_name_or_placeholder(passage.author_name)), record.short_id
     elif passage.number is None:
         return SearchSnippet(spans=spans, source_label=None, page=record.short_id)
     elif passage.kind is PassageKind.NOTE:

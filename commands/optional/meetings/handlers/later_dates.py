@@ -44,8 +44,7 @@ def plan_meeting_date(ctx: Context, command: PlanMeetingDate) -> Reply:
     if len(dates) > 1:
         raise CommandError(Text("Which meeting do you mean?"), buttons=later_dates.make_plan_buttons(dates))
     if dates:
-        _require_room(ctx, dates[0])
-        return _confirm(ctx, series.plan_date(ctx, ctx.group, dates[0].template, dates[0].starts_at))
+        return _confirm(ctx, plan_later_date(ctx, dates[0]))
     for meeting in filter(is_wanted, meetings.list_starting_between(ctx.tx, ctx.group.id, first, last)):
         if meeting.state == MeetingStatus.PLANNED:
             return _confirm(ctx, meeting)
@@ -55,6 +54,12 @@ def plan_meeting_date(ctx: Context, command: PlanMeetingDate) -> Reply:
         n=series_dates.CALENDAR_DATES,
     )
     raise invalid_argument_error("when", text)
+
+
+def plan_later_date(ctx: Context, date: LaterDate) -> Meeting:
+    """Give a later date its meeting, or raise `CommandError` if the caller may plan no more."""
+    _require_room(ctx, date)
+    return series.plan_date(ctx, ctx.group, date.template, date.starts_at)
 
 
 def _require_room(ctx: Context, date: LaterDate) -> None:

@@ -24,7 +24,7 @@ from commands.optional.meetings.selectors.series import list_visible_later_dates
 from commands.optional.meetings.views import cards
 from commands.optional.meetings.views.later_dates import render_later_dates
 from storage.optional.meetings import meetings
-from storage.optional.meetings.meetings import Meeting
+from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
 router = CommandRouter(Meeting)
 
@@ -51,6 +51,8 @@ def show_agenda(ctx: Context, command: ShowAgenda) -> Reply:
         raise CommandError(Text("No meetings are scheduled."), buttons=(schedule,))
     if command.text:
         raise FormRequired(AddAgendaItem.path, {"meeting": meeting.short_id, "text": command.text})
+    if meeting.state == MeetingStatus.ENDED:
+        return details.describe_held_agenda(ctx, meeting)
     return details.describe_meeting(ctx, meeting)
 
 

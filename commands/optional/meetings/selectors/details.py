@@ -20,6 +20,7 @@ from commands.optional.meetings.selectors.minutes import (
 )
 from commands.optional.meetings.selectors.write_up import get_standing_notes, is_written_up
 from commands.optional.meetings.views import cards, minutes_text
+from commands.optional.meetings.views.agenda import render_held_agenda, render_held_items
 from commands.optional.meetings.views.minutes_text import MinutesView
 from storage.optional.meetings import agenda_items
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
@@ -37,6 +38,17 @@ def describe_meeting(ctx: Context, meeting: Meeting, section: MinutesFormat | No
     return replace(reply, list_item=cards.render_list_item(meeting, ctx.group.name))
 
 
+def describe_held_agenda(ctx: Context, meeting: Meeting) -> Reply:
+    """Load and render the agenda of an ended meeting, as the caller may see it."""
+    items = agenda_items.list_for_meeting(ctx.tx, meeting.id)
+    buttons = [minutes_text.make_read_minutes_button(meeting)]
+    if any(permissions.can_put_off_item(ctx, meeting, item) for item in items):
+        buttons.append(cards.make_put_off_button(meeting))
+    visible = [agenda.redact_agenda_item_for_caller(ctx, item) for item in items]
+    blocks = render_held_agenda(meeting, ctx.group.name, visible, buttons)
+    return Reply(blocks, modal_title=MODAL_TITLE, list_item=cards.render_list_item(meeting, ctx.group.name))
+
+
 def _render_meeting(ctx: Context, meeting: Meeting, section: MinutesFormat | None) -> Reply:
     tx = ctx.tx
     group = ctx.group
@@ -47,7 +59,9 @@ def _render_meeting(ctx: Context, meeting: Meeting, section: MinutesFormat | Non
             text = Quote(minutes.format_full_text(), is_copyable=True)
             return Reply((text,), locale=get_copy_locale(ctx, meeting), modal_title=MODAL_TITLE)
         edit_buttons = list_correction_buttons(ctx, minutes)
-        return Reply(minutes.render_details(is_member=is_member, edit_buttons=edit_buttons), modal_title=MODAL_TITLE)
+        *sections, buttons, status = minutes.render_details(is_member=is_member, edit_buttons=edit_buttons)
+        unminuted = render_held_items(minutes.agenda_items) if minutes.is_empty else ()
+        return Reply((*sections, *unminuted, buttons, status), modal_title=MODAL_TITLE)
     if meeting.state == MeetingStatus.CANCELLED:
         again = (cards.make_schedule_again_button(meeting),) if permissions.can_manage_meeting(ctx, meeting) else ()
         reason = agenda_items.get_meeting_change_reason(tx, meeting)
@@ -77,7 +91,6 @@ def _render_meeting(ctx: Context, meeting: Meeting, section: MinutesFormat | Non
         is_member=is_member,
         can_manage=can_manage,
         can_remove=can_remove,
-        can_reuse=bool(agenda.list_reusable_titles(tx, meeting)),
     )
     return Reply(blocks, modal_title=MODAL_TITLE)
 

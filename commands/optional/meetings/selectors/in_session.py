@@ -88,7 +88,7 @@ def get_item_to_take_up(session: RunningMeetingView, raw: str) -> AgendaItem:
     items = session.agenda_items
     wanted = normalize_name(raw)
     if wanted in ("", "next"):
-        remaining = [item for item in items if item.taken_up_at is None]
+        remaining = [item for item in items if item.is_pending]
         if not remaining:
             text = Text(
                 "This is the last agenda item. To adjourn the meeting, use {line}",

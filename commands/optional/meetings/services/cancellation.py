@@ -4,17 +4,18 @@ from bot.errors import CommandError
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.optional.meetings import notifications, permissions
-from commands.optional.meetings.commands import CancelMeeting
+from commands.optional.meetings.commands import CancelMeeting, ListChoice
 from commands.optional.meetings.selectors import minutes
-from commands.optional.meetings.services import scheduling, series
+from commands.optional.meetings.selectors.series import find_following_start, iter_unplanned_dates
+from commands.optional.meetings.services import agenda_lists, scheduling, series
 from commands.optional.meetings.views import cards, minutes_text
 from storage.optional.meetings import agenda_items
 from storage.optional.meetings import series as stored_series
-from storage.optional.meetings.meetings import MeetingStatus
+from storage.optional.meetings.meetings import Meeting, MeetingStatus
 
 
 def cancel_meeting(ctx: Context, command: CancelMeeting) -> None:
-    """Cancel a meeting, or its whole series. Its agenda items are carried over to the next meeting.
+    """Cancel a meeting, or its whole series. Its agenda items go to the next call.
 
     Raises:
         CommandError: The meeting was held, or the series is to be cancelled from another date than its next.
@@ -33,7 +34,19 @@ def cancel_meeting(ctx: Context, command: CancelMeeting) -> None:
         for planned in stored_series.list_planned(ctx.tx, template):
             notifications.notify_end_of_series(ctx, planned)
             scheduling.save_cancellation(ctx, planned, command.reason)
+        agenda_lists.settle_list(ctx, meeting, keeps_items=command.agenda is not ListChoice.REMOVE)
     series.plan_next_dates(ctx, ctx.group)
+    _plan_date_for_items(ctx, meeting)
+
+
+def _plan_date_for_items(ctx: Context, cancelled: Meeting) -> None:
+    """Plan the date that follows a cancelled later date, if it has to show that one's agenda items."""
+    waiting = agenda_items.list_waiting(ctx.tx, cancelled.group_id)
+    if cancelled.began_at or not cancelled.template or all(item.from_meeting is not cancelled for item in waiting):
+        return
+    starts_at = next(iter_unplanned_dates(ctx.tx, ctx.group, cancelled.template, cancelled.starts_at), None)
+    if starts_at and starts_at == find_following_start(ctx.tx, ctx.group, cancelled, cancelled.starts_at):
+        series.plan_date(ctx, ctx.group, cancelled.template, starts_at)
 
 
 def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> None:
@@ -53,5 +66,3 @@ def _cancel_afterwards(ctx: Context, command: CancelMeeting) -> None:
     scheduling.save_cancellation(ctx, meeting, command.reason)
     if not (has_ended or command.series):
         scheduling.announce_following(ctx, meeting)
-    for item in agenda_items.list_for_meeting(ctx.tx, meeting.id):
-        item.taken_up_at = None

@@ -142,8 +142,7 @@ class RunningMeetingView:
         return (Paragraph(with_label(Text("Location:"), link)),) if link else ()
 
     def _make_action_item_buttons(self) -> Iterator[blocks.Button]:
-        # The item covers several overdue action items, which its title does not name.
-        if len(self.current_item.short_ids) > 1:
+        if self.current_item.is_about_tasks:  # Its title does not name them.
             yield button_for(Text("View action items"), ListActionItems, self.meeting.group_id)
         yield button_for(
             Text("Add action item"), partial(AddActionItem, meeting=self.meeting.key), self.meeting.group_id
@@ -156,7 +155,9 @@ class RunningMeetingView:
         status = self._render_heading(), Paragraph(join_lines(*self.format_queue()))
         if not has_buttons:
             return status
-        return (*status, ButtonRow(self.list_chair_buttons()), self._make_item_menu(), *self._render_link())
+        can_put_off = any(item.author_number and not item.put_off_at for item in self.agenda_items)
+        put_off = cards.make_put_off_button(self.meeting) if can_put_off else None
+        return (*status, ButtonRow((*self.list_chair_buttons(), put_off)), self._make_item_menu(), *self._render_link())
 
     def list_chair_buttons(self) -> tuple[blocks.Button, ...]:
         """List the chair's buttons, except those that take up an item or adjourn."""
@@ -217,7 +218,7 @@ class RunningMeetingView:
 
     def _make_item_menu(self) -> Select:
         """Make the menu of remaining items and adjournment. Each takes one click, on a page too."""
-        remaining = [item for item in self.agenda_items if item.taken_up_at is None][:MAX_AGENDA_ITEMS_IN_MENU]
+        remaining = [item for item in self.agenda_items if item.is_pending][:MAX_AGENDA_ITEMS_IN_MENU]
         options = [
             self.make_take_up_button(
                 Text(

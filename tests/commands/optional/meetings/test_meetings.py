@@ -25,13 +25,13 @@ async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World)
         "1 person will attend. The agenda needs 70 minutes, but only 60 minutes are scheduled."
         in (await dan.click("I will attend", on="M-1")).get_post()
     )
-    card = (await world.advance(days=2)).get_post()
-    assert "1. Adopt the budget?\n2. Book the room\n3. The summer school\n" in card
+    await world.advance(days=2)
+    (card,) = (row.text for row in world.simulation.recorder.messages.values() if row.text.startswith("M-1"))
+    assert "1. Adopt the budget?\n2. The summer school\n3. Open tasks\n" in card
     agenda = (await ben.send("/meet")).text
-    assert (
-        "1. Adopt the budget? 1 objection is awaiting a response.\n2. Book the room. Overdue, assigned to ben"
-    ) in agenda
-    assert "3. The summer school. Added by dan, 70 minutes allotted" in agenda
+    assert "1. Adopt the budget? 1 objection is awaiting a response.\n" in agenda
+    assert "2. The summer school. Added by dan, 70 minutes allotted" in agenda
+    assert "3. Open tasks. “Book the room” (ben, overdue)" in agenda
     assert "https://call.example.org/tea" not in card, "not before people need it"
     assert "Location: https://call.example.org/tea" in agenda
 
@@ -41,10 +41,10 @@ async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World)
     await cleo.click("Mark me present", on="M-1")
     await ana.send('/objection respond O-1 "We add them" changes')
     await ana.send("/meet")
-    assert "Agenda item 2 of 4" in (await ana.click("2. Book the room")).get_post()
+    assert "Agenda item 3 of 4" in (await ana.click("3. Open tasks")).get_post()
     await ben.send("/action done A-1")
     await world.advance(minutes=20)
-    await ana.send("/agenda next M-1 3")
+    await ana.send("/agenda next M-1 2")
     await cleo.send('/minutes add "The school is in June.\nDan asks for rooms."')
     await ana.send('/action add "Write to the schools" who:@dan due:friday')
     await dan.send("/vote P-1 agree")  # Voting alone does not count as attending.
@@ -56,15 +56,13 @@ async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World)
     await ben.click("I attended")
     minutes = (await dan.send("/meeting show M-1")).text
     assert "ana. At least 3 of 4 members attended.\nGovernment: ana and ben.\nPrivate sector: cleo." in minutes
-    assert (
-        "1. Adopt the budget? ⟦P-1⟧\nana responded to an objection: We add them\n2. Book the room ⟦A-1⟧\nben"
-        " completed the action item" in minutes
-    )
+    assert "1. Adopt the budget? ⟦P-1⟧\nana responded to an objection: We add them\n" in minutes
+    assert "3. Open tasks ⟦A-1⟧\nben completed the action item" in minutes
     assert "school ⟦added by dan⟧\nNote 1 by cleo: The school is in June.\n> Dan asks for rooms." in minutes
     assert "Any other business" not in minutes, "nobody came to it"
 
     assert "4 of 4 members attended" in (await dan.click("I attended")).get_post()
-    await dan.send('/minutes add M-1 item:3 "I asked for beds"')
+    await dan.send('/minutes add M-1 item:2 "I asked for beds"')
     copied = (await dan.send("/meeting show M-1 text")).text
     assert "rooms.\nNote 2 by dan: I asked for beds" in copied
     await world.advance(days=15)
@@ -110,7 +108,7 @@ async def test_overdue_action_items_form_one_agenda_item(world: World) -> None:
     await ana.send('/action add "Order tea" who:@cleo due:tomorrow')
     await world.advance(days=2)
     assert (
-        "1. Overdue action items. “Book the room” (ben) and “Order tea” (cleo).\n2. Any"
+        "1. Open tasks. “Book the room” (ben, overdue) and “Order tea” (cleo, overdue).\n2. Any"
         in (await ben.send("/meet")).text
     )
     await world.advance_to(THURSDAY)
@@ -119,10 +117,7 @@ async def test_overdue_action_items_form_one_agenda_item(world: World) -> None:
     await ana.send("/agenda next 2")
     await ben.send("/action done A-1")
     await ana.send("/meeting adjourn")
-    assert (
-        "1. Overdue action items ⟦A-1 and A-2⟧\nben completed the action item"
-        in (await ana.send("/meeting show M-1")).text
-    )
+    assert "1. Open tasks ⟦A-1 and A-2⟧\nben completed the action item" in (await ana.send("/meeting show M-1")).text
 
 
 async def test_meeting_has_one_card_that_is_reposted_once(world: World) -> None:
