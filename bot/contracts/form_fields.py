@@ -101,6 +101,8 @@ class FormField:
     """For a recurrence, the name of the field with its first day, if there is one."""
     rule_timezone: str = ""
     """For a recurrence, the user's time zone if a time of day would otherwise be read in another."""
+    describe_schedule: Callable[[str], LazyText] | None = None
+    """For the recurrence of an existing series, describes a phrase without a time with the hour that is kept."""
     count_at_night: Callable[[datetime], int] | None = None
     """For meeting times, returns the number of voters for whom an instant is at night."""
     accepts_file: bool = False

@@ -153,7 +153,7 @@ def _list_month_days(rule: RRule) -> tuple[int | Text, ...]:
         if rule.set_position == LAST_IN_MONTH:
             return (Text("the last weekday"),)
         return (Text("the first weekday"),)
-    return tuple(_describe_nth_weekday(nth, WEEKDAY_NAMES[day]) for nth, day in rule.weekdays)
+    return tuple(describe_nth_weekday(nth, WEEKDAY_NAMES[day]) for nth, day in rule.weekdays)
 
 
 def _describe_ordinal(day: int) -> Text:
@@ -168,7 +168,8 @@ def _describe_ordinal(day: int) -> Text:
             return Text("the {day}th", day=day)
 
 
-def _describe_nth_weekday(nth: int, weekday: Text) -> Text:
+def describe_nth_weekday(nth: int, weekday: Text) -> Text:
+    """Describe a weekday by its position in the month: "the second Tuesday"."""
     return {
         1: Text("the first {weekday}", weekday=weekday),
         2: Text("the second {weekday}", weekday=weekday),

@@ -1,18 +1,25 @@
 """The parameters and the words with which every kind of series is edited."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 from enum import Enum, auto
 from typing import Annotated, Final
 
+from bot.blocks import Block, ButtonRow, Paragraph
 from bot.contracts.form_fields import FieldType, Suggestion
 from bot.contracts.interactions import Form
+from bot.dates.recurrence import parse_recurrence
+from bot.dates.recurrence_text import describe_rule
+from bot.dates.rule_changes import RuleChange, keep_time_of_day
 from bot.dates.series import (
     DayRange,
     Series,
+    format_day,
 )
 from bot.dates.series_phrase import SeriesPhrase, parse_series_phrase
+from bot.dates.timezones import to_local_date
+from bot.framework.calls import Call, button_for
 from bot.framework.commands import Command, FormSpec
 from bot.framework.params import BoolParam, Cleared, CustomParam, TextParam, ValueSyntax
 from bot.frozen import frozen
@@ -44,6 +51,7 @@ REMOVED_BREAK_PARAM: Final = TextParam(
     max_length=100,
     bare=True,
 )
+_MAX_RESTORE_BUTTONS: Final = 5
 
 
 class Reach(Enum):
@@ -173,7 +181,49 @@ def add_series_subtitle(
         never = (Suggestion("never", Text("No last day")),) if series.last_day else ()
         form = form.update_field("until", field_type=FieldType.DAY, hint=None, choices=never)
         form = form.update_field("starts", field_type=FieldType.DAY)
-    return replace(form, subtitle=subtitle)
+    return replace(name_kept_time(form, series, timezone), subtitle=subtitle)
+
+
+def name_kept_time(form: Form, series: Series, timezone: str) -> Form:
+    """Make a form's menu of schedules name the time of day that the series keeps."""
+
+    def describe(phrase: str) -> LazyText:
+        rule = keep_time_of_day(series.recurrence.parsed_rule, parse_recurrence(phrase).parsed_rule)
+        return describe_rule(rule, timezone)
+
+    return form.update_field("every", describe_schedule=describe)
+
+
+def render_free_dates(
+    change: RuleChange,
+    days: Sequence[date],
+    reader_timezone: str,
+    label: Text,
+    unskip: Callable[[str], Call],
+    group_id: int,
+) -> tuple[Block, ...]:
+    """Name the dates that stay free under a new rule, because the reason may have held only for the old day.
+
+    Args:
+        days: The dates, in the series' own calendar.
+        label: That of the button which brings a date back.
+        unskip: Makes the command that does so from a day in the reader's calendar.
+    """
+    if not days:
+        return ()
+    instants = [change.series.find_time_on(day, change.timezone) for day in days]
+    seen = [to_local_date(at, reader_timezone) if at else day for day, at in zip(days, instants, strict=True)]
+    buttons = (
+        button_for(
+            Text("{label} ({day})", label=label, day=format_day(day)) if days[1:] else label, unskip(str(day)), group_id
+        )
+        for day in seen[:_MAX_RESTORE_BUTTONS]
+    )
+    text = Text(
+        "The new schedule also leaves out {dates}. Do you want to bring a date back?",
+        dates=join_and(*map(format_day, seen)),
+    )
+    return Paragraph(text), ButtonRow(buttons)
 
 
 def format_days_argument(days: DayRange) -> str:

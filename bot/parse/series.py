@@ -9,10 +9,11 @@ from typing import Final
 from bot.dates import DayBoundary
 from bot.dates.durations import to_grammar_terms_per_language
 from bot.dates.keywords import WEEKDAYS
-from bot.dates.moving import move_series
+from bot.dates.moving import move_rule_to_day, move_series
 from bot.dates.predicates import is_date, is_unambiguous_date, parse_series_length
 from bot.dates.recurrence import Recurrence, fill_in_recurrence_day, find_first_occurrence, parse_recurrence
-from bot.dates.rrule import Frequency, validate_rule
+from bot.dates.rrule import Frequency, RRule, validate_rule
+from bot.dates.rule_changes import RuleChange, keep_time_of_day
 from bot.dates.series import (
     Breaks,
     DayRange,
@@ -99,13 +100,20 @@ def edit_series[T: Transaction](
         return series
     if edit.every is CLEARED:
         raise invalid_argument_error("every", NO_DATE_LEFT_TEXT)
+    former = series
     if edit.every is not None:
-        series = apply_series_phrase(ctx, series, edit.every, timezone, field="every")
+        series = _apply_rule(ctx, series, edit.every, timezone, field="every")
     is_converted = not (has_whole_days or ctx.is_api_client) and series.find_time_on(series.first_day, timezone)
     calendar = _Calendar(series, timezone, ctx.locale.timezone if is_converted else None)
     first_day = _DayArgument(ctx, "starts", edit.starts).parse_day(edit.starts) if edit.starts else None
     if first_day:
         series = _move_first_day(series, calendar.to_own_day(first_day), timezone)
+    if edit.unskip:  # It names the days that the editor has seen, which are still those of the former rule.
+        breaks = remove_breaks(
+            ctx, series.breaks, edit.unskip, calendar.typed_timezone, field="unskip", to_own_days=calendar.to_own_days
+        )
+        series = replace(series, breaks=breaks)
+    series = _carry_over(RuleChange(former, series, timezone), edit.every, ctx.now)
     if edit.until is CLEARED:
         series = replace(series, last_day=None)
     elif edit.until:
@@ -121,23 +129,41 @@ def apply_series_phrase[T: Transaction](
 ) -> Series:
     """Give a series a new rule, and the first and last day if the phrase names them.
 
-    What the rule leaves open stays: "every thursday" keeps the time, and "every 2 weeks" also the weekday.
+    What the rule leaves open stays: "every thursday" keeps the time, and "every 2 weeks" also the weekday. Its
+    exceptions and its last date follow to the new days.
 
     Raises:
         CommandError: A day is invalid.
     """
+    edited = _apply_rule(ctx, series, phrase, timezone, field=field)
+    return _carry_over(RuleChange(series, edited, timezone), phrase, ctx.now)
+
+
+def _carry_over(change: RuleChange, phrase: SeriesPhrase | None, now: datetime) -> Series:
+    """Let the exceptions follow. A last day that was typed stays, even if it is the former one."""
+    series = change.carry_over(now)
+    return replace(series, last_day=change.series.last_day) if phrase and phrase.until else series
+
+
+def _apply_rule[T: Transaction](
+    ctx: CommandContext[T], series: Series, phrase: SeriesPhrase, timezone: str, *, field: str
+) -> Series:
     argument = _DayArgument(ctx, field, str(phrase))
+    new = phrase.recurrence.parsed_rule
+    is_picked = bool(phrase.starts) and _is_picked_time(ctx, new, timezone)
     if phrase.starts:
-        series = _move_first_day(series, argument.parse_day(phrase.starts), timezone)
+        first_day = argument.parse_day(phrase.starts)
+        if is_picked:
+            own_timezone = series.recurrence.parsed_rule.timezone
+            new, first_day = _convert_picked_time(new, first_day, ctx.locale.timezone, own_timezone, timezone)
+        series = _move_first_day(series, first_day, timezone)
     if phrase.until:
         last_day = argument.parse_end(phrase, series.first_day if phrase.starts else None, timezone)
         argument.require_order(series.first_day, last_day)
         series = replace(series, last_day=last_day)
     old = series.recurrence.parsed_rule
-    new = phrase.recurrence.parsed_rule
-    if not new.hours and Frequency.HOURLY not in (old.freq, new.freq):
-        new = replace(new, hours=old.hours, minute=old.minute, timezone=old.timezone)
-    if new.takes_day_from_first_occurrence and new.freq is old.freq:
+    new = keep_time_of_day(old, new)
+    if new.takes_day_from_first_occurrence and new.freq is old.freq and not is_picked:
         new = replace(old, interval=new.interval, hours=new.hours, minute=new.minute, timezone=new.timezone)
     else:
         series = replace(series, has_implied_day=new.takes_day_from_first_occurrence)
@@ -147,6 +173,27 @@ def apply_series_phrase[T: Transaction](
     except ParseError as error:  # Some monthly rules allow only one time of day.
         raise argument.make_error(error.text) from error
     return replace(series, recurrence=recurrence)
+
+
+def _is_picked_time[T: Transaction](ctx: CommandContext[T], rule: RRule, timezone: str) -> bool:
+    """Return whether a page has derived a rule from one time on the editor's clock, so that nobody chose its zone."""
+    is_single = len(rule.hours) == 1 and len(rule.weekdays) + len(rule.month_days) <= 1
+    return is_single and (rule.timezone or timezone) == ctx.locale.timezone and is_on_page(ctx)
+
+
+def is_on_page[T: Transaction](ctx: CommandContext[T]) -> bool:
+    """Return whether the caller uses a page, whose menu of schedules is derived from a date in their time zone."""
+    return ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages and not ctx.is_api_client
+
+
+def _convert_picked_time(
+    rule: RRule, day: date, editor_timezone: str, rule_timezone: str, owner_timezone: str
+) -> tuple[RRule, date]:
+    """Return the same rule and first day on a series' own clock, which is its rule's or else its owner's."""
+    instant = local_to_utc(datetime.combine(day, time(*rule.times_of_day[0])), editor_timezone)
+    local = instant.astimezone(get_timezone(rule_timezone or owner_timezone))
+    rule = replace(rule, hours=(local.hour,), minute=local.minute, timezone=rule_timezone)
+    return (rule if local.date() == day else move_rule_to_day(rule, local.date())), local.date()
 
 
 def change_time_of_day(series: Series, text: str, *, field: str) -> Series:
@@ -167,9 +214,11 @@ def change_time_of_day(series: Series, text: str, *, field: str) -> Series:
     return replace(series, recurrence=Recurrence(rule.serialize()))
 
 
-def move_with_later_dates(series: Series, old: datetime, new: datetime, timezone: str, *, field: str) -> Series:
+def move_with_later_dates(
+    series: Series, old: datetime, new: datetime, timezone: str, now: datetime, *, field: str
+) -> Series:
     """Move an occurrence and all later ones, or raise `CommandError` if the new time does not tell how."""
-    moved = move_series(series, old, new, timezone)
+    moved = move_series(series, old, new, timezone, now)
     if moved is None:
         text = Text(
             "This series cannot continue from {time}. Choose another time, or enter a schedule such as {example}.",
@@ -321,13 +370,8 @@ def _require_occurrence[T: Transaction](
 def _edit_breaks[T: Transaction](
     ctx: CommandContext[T], series: Series, edit: SeriesEdit, calendar: _Calendar
 ) -> Series:
-    """Remove breaks, and then add others, so that one edit can replace a break."""
+    """Add or end pauses and skips."""
     today = series.get_day(ctx.now, calendar.timezone)
-    if edit.unskip:
-        breaks = remove_breaks(
-            ctx, series.breaks, edit.unskip, calendar.typed_timezone, field="unskip", to_own_days=calendar.to_own_days
-        )
-        series = replace(series, breaks=breaks)
     if edit.pause.casefold() in _REMOVAL_KEYWORDS:
         ended = list_remaining_breaks(series.pauses, today) or list_remaining_breaks(series.breaks, today)
         series = replace(series, breaks=tuple(days for days in series.breaks if days not in ended))

@@ -1,13 +1,16 @@
 """The handlers of the digest commands."""
 
+from collections.abc import Mapping
 from dataclasses import replace
+from typing import Any
 
 from bot.blocks import ButtonRow
-from bot.contracts.interactions import Reply
+from bot.contracts.interactions import Form, Reply
 from bot.dates.series import Series
 from bot.errors import NothingChanged, invalid_argument_error
 from bot.framework.params import CLEARED
 from bot.framework.router import CommandRouter
+from bot.framework.series import name_kept_time
 from bot.framework.undo import UNDO_BUTTON
 from bot.i18n import LazyText, Text
 from bot.parse.series import add_breaks, parse_breaks, remove_breaks
@@ -33,7 +36,12 @@ from storage.digests.schedules import DigestSchedule, ScheduleAudience
 router = CommandRouter()
 
 
-@router.command(restores_rows=True)
+def _customize_schedule_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
+    series = services.find_series(ctx, ScheduleAudience(arguments.get("to", DigestAudience.COORDINATORS)))
+    return name_kept_time(form, series, ctx.group.timezone) if series else form
+
+
+@router.command(customize_form=_customize_schedule_form, restores_rows=True)
 def schedule_digest(ctx: Context, command: ScheduleDigest) -> Reply:
     """Change when a digest is sent, or turn it off. The reply names the recipients who cannot be reached."""
     audience = ScheduleAudience(command.to)

@@ -5,6 +5,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.dates.recurrence import Recurrence
+from bot.dates.rule_changes import RuleChange, keep_time_of_day
 from bot.dates.series import Series
 from bot.dates.series_phrase import SeriesPhrase
 from bot.dates.timezones import move_local_time
@@ -51,11 +52,8 @@ def change_recurrence(ctx: Context, current: Series | None, recurrence: Recurren
         CommandError: The recurrence has no future date, or nothing would change.
     """
     timezone = ctx.group.timezone
-    rule = recurrence.parsed_rule
-    if current is not None and not rule.hours:
-        old = current.recurrence.parsed_rule
-        kept = replace(rule, hours=old.hours, minute=old.minute, timezone=rule.timezone or old.timezone)
-        recurrence = Recurrence(kept.serialize())
+    if current is not None:
+        recurrence = Recurrence(keep_time_of_day(current.recurrence.parsed_rule, recurrence.parsed_rule).serialize())
     series = make_series(ctx, SeriesPhrase(recurrence), timezone, field="every")
     if current is None:
         return series
@@ -63,7 +61,7 @@ def change_recurrence(ctx: Context, current: Series | None, recurrence: Recurren
         (current.recurrence, current.find_next_by_rule(ctx.now, timezone)),
         (series.recurrence, series.find_next_by_rule(ctx.now, timezone)),
     )
-    return replace(series, breaks=current.breaks)
+    return RuleChange(current, replace(series, breaks=current.breaks), timezone).carry_over(ctx.now)
 
 
 def set_series(ctx: Context, audience: ScheduleAudience, series: Series | None) -> DigestSchedule:

@@ -3,6 +3,7 @@
 from datetime import datetime
 
 from bot.contracts.interactions import ChannelAlert
+from bot.dates.rule_changes import RuleChange
 from bot.dates.series import Breaks
 from bot.dates.timezones import move_local_time, to_local_date
 from bot.domain.members import GroupProfile
@@ -91,6 +92,13 @@ def mark_completed(reminder: Reminder, group: GroupProfile, now: datetime, *, wa
     reminder.snoozed_until = None
     reminder.fired_at = None
     reminder.due_at = find_next_due_time(reminder, group, now)
+
+
+def keep_date_completed(reminder: Reminder, change: RuleChange, now: datetime) -> None:
+    """Keep a coming date that was done in advance, or moved, from being sent on its day under a new rule."""
+    completed = reminder.completed_until
+    if completed is not None and completed > now and (counterpart := change.find_new_time(completed)):
+        reminder.completed_until = change.series.get_period_end(counterpart, reminder.timezone)
 
 
 def mark_cancelled(reminder: Reminder) -> None:

@@ -8,9 +8,10 @@ from bot.dates import DayBoundary
 from bot.dates.parser import parse_datetime
 from bot.dates.predicates import is_time_only
 from bot.dates.recurrence import Recurrence
+from bot.dates.rule_changes import RuleChange
 from bot.dates.series import DayRange, Series
 from bot.dates.series_phrase import SeriesPhrase
-from bot.dates.timezones import get_timezone
+from bot.dates.timezones import get_timezone, to_local_date
 from bot.domain.delivery_log import DeliveryReason, NotificationKind
 from bot.errors import CommandError, invalid_argument_error, require_change
 from bot.i18n import Code, ShortDateTime, Text
@@ -20,6 +21,7 @@ from bot.parse.series import (
     change_time_of_day,
     edit_series,
     get_next_occurrence,
+    is_on_page,
     make_series,
     move_with_later_dates,
 )
@@ -90,12 +92,18 @@ def add_reminder(ctx: Context, command: AddReminder) -> Reminder:
 
 
 def _format_repetition(ctx: Context, once: ParsedSchedule, repeat: Repeat, timezone: str) -> str:
-    """Spell out a series that begins at a single time. If that names a city, its days and its clock apply."""
+    """Spell out a series that begins at a single time. If that names a city, its days and its clock apply.
+
+    So do the caller's, if it is another day for the group, whose working days and months would then not match.
+    """
     locale = ctx.locale
     used = parse_datetime(
         once.text, now=ctx.now, timezone=locale.timezone, language=locale.language, boundary=DayBoundary.START
     ).timezone
     named = used if used != locale.timezone and "/" in used else ""  # A picker's time comes in UTC.
+    is_other_day = to_local_date(once.due_at, locale.timezone) != to_local_date(once.due_at, timezone)
+    if is_other_day and repeat in (Repeat.WEEKDAYS, Repeat.MONTHLY):
+        named = named or locale.timezone
     first = once.due_at.astimezone(get_timezone(named or timezone))
     return f"{repeat} at {first:%H:%M} {named} starting {first:%Y-%m-%d}"
 
@@ -207,6 +215,8 @@ def _make_edited_copy(ctx: Context, command: EditReminder) -> Reminder:
 
     if edited.series is not None:
         edited.series = edit_series(ctx, edited.series, command, edited.timezone)
+        if original.series is not None:
+            domain.keep_date_completed(edited, RuleChange(original.series, edited.series, edited.timezone), ctx.now)
         if not edited.is_personal:
             permissions.require_at_most_daily(edited.series)
         if (edited.series, edited.is_personal) != (original.series, original.is_personal):
@@ -249,7 +259,7 @@ def _apply_schedule(ctx: Context, reminder: Reminder, text: str, *, moves_series
         reminder.series = schedule.series
     elif moves_series or (moves_series is None and is_time_only(text)):
         old = reminder.due_at or ctx.now
-        reminder.series = move_with_later_dates(series, old, schedule.due_at, reminder.timezone, field="when")
+        reminder.series = move_with_later_dates(series, old, schedule.due_at, reminder.timezone, ctx.now, field="when")
         reminder.due_at = schedule.due_at
         reminder.snoozed_until = reminder.completed_until = None
     else:
@@ -300,8 +310,7 @@ def _follow_owners_timezone(ctx: Context, reminder: Reminder) -> None:
     A page names the zone whoever is reminded, because the audience is chosen in the same form.
     """
     series = reminder.series
-    is_page = ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages and not ctx.is_api_client
-    if series is None or not (is_page and reminder.is_personal):
+    if series is None or not (is_on_page(ctx) and reminder.is_personal):
         return
     rule = series.recurrence.parsed_rule
     if rule.timezone == ctx.locale.timezone:

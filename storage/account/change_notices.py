@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 from typing import ClassVar, Final, Protocol
 
 import sqlalchemy as sa
-from sqlalchemy.orm import contains_eager, defer, joinedload
+from sqlalchemy.orm import aliased, contains_eager, defer, joinedload
 from sqlmodel import Field, Relationship, col, delete, func, select, update
 
 from bot.domain.delivery_log import NEW_ITEM_NOTIFICATION_WINDOW, Speed
@@ -15,7 +15,8 @@ from bot.i18n import Text
 from bot.ids import PersonId
 from storage.account import planner_jobs
 from storage.account.notifications import NotifiedItem
-from storage.audit import AuditEntry, make_personal_text_expression
+from storage.audit import AuditEntry, UndoneEntry, make_personal_text_expression
+from storage.audit_kinds import ActionItemAudit
 from storage.db.base import (
     Model,
     OnUndo,
@@ -231,8 +232,21 @@ def delete_change_notices(
     return [notice.entity_key for notice in notices]
 
 
+_LATER_ENTRY = aliased(AuditEntry)
+_IS_OUTDATED = (col(AuditEntry.kind) == ActionItemAudit.RESCHEDULED) & sa.exists().where(
+    col(_LATER_ENTRY.group_id) == AuditEntry.group_id,
+    col(_LATER_ENTRY.subject) == AuditEntry.subject,
+    col(_LATER_ENTRY.seq) > AuditEntry.seq,
+    col(_LATER_ENTRY.kind) == AuditEntry.kind,
+    ~sa.exists()
+    .where(col(UndoneEntry.group_id) == _LATER_ENTRY.group_id, col(UndoneEntry.seq) == _LATER_ENTRY.seq)
+    .correlate_except(UndoneEntry),
+)
+"""A notice of a due date that has changed again. It is hidden rather than deleted, so that **Undo** brings it back."""
+
+
 def list_change_notices(session: Session, person_id: PersonId, since: datetime, limit: int) -> list[ChangeNotice]:
-    """List up to `limit` of a person's notices from after `since`, newest first."""
+    """List up to `limit` of a person's notices from after `since` that still hold, newest first."""
     entry = get_relationship(ChangeNotice.entry)
     # An entry's changes can hold a whole voter roll.
     with_actor = joinedload(get_relationship(AuditEntry.actor)), defer(get_relationship(AuditEntry.changes))
@@ -240,7 +254,7 @@ def list_change_notices(session: Session, person_id: PersonId, since: datetime, 
         select(ChangeNotice)
         .join(entry)
         .options(contains_eager(entry).options(*with_actor))
-        .where(col(ChangeNotice.person_id) == person_id, col(ChangeNotice.created_at) > since)
+        .where(col(ChangeNotice.person_id) == person_id, col(ChangeNotice.created_at) > since, ~_IS_OUTDATED)
         .order_by(col(ChangeNotice.created_at).desc())
         .limit(limit)
     )

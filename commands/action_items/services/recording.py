@@ -59,21 +59,14 @@ def record_change(
         if assignment.participant_number in after and assignment.participant_number not in before:
             assignment.was_declined = kind == ActionItemAudit.DECLINED
             _notify_of_gain(ctx, item, kind, assignment, assigner or ctx.membership.participant_number)
-    is_withdrawn = is_automatic and kind == ActionItemAudit.CANCELLED
-    _notify_of_loss(ctx, item, kind, before, audit_seq, is_correction=is_withdrawn)
+    _notify_of_loss(ctx, item, kind, before, audit_seq)
     if kind == ActionItemAudit.EDITED:
         notify_of_edit(ctx, item, audit_seq)
     reschedule_reminders_and_refresh_card(ctx, item)
 
 
 def _notify_of_loss(
-    ctx: Context,
-    item: ActionItem,
-    kind: ActionItemAudit,
-    before: Collection[ParticipantNumber],
-    audit_seq: int,
-    *,
-    is_correction: bool,
+    ctx: Context, item: ActionItem, kind: ActionItemAudit, before: Collection[ParticipantNumber], audit_seq: int
 ) -> None:
     """Tell those who no longer have to do an action item, and its creator if it has ended or was declined."""
     after = list_responsible(item)
@@ -87,7 +80,7 @@ def _notify_of_loss(
         to_notify.add(item.creator_number)
     # Nobody should hurry to finish an item that is no longer theirs.
     deadline = item.due_at if kind in (ActionItemAudit.ASSIGNED, ActionItemAudit.CANCELLED) else None
-    notify_participants(ctx, item, to_notify, audit_seq, deadline, is_correction=is_correction)
+    notify_participants(ctx, item, to_notify, audit_seq, deadline)
 
 
 def list_responsible(item: ActionItem) -> list[ParticipantNumber]:
@@ -119,13 +112,9 @@ def notify_participants(
     participants: Collection[ParticipantNumber],
     audit_seq: int,
     deadline: datetime | None = None,
-    *,
-    is_correction: bool = False,
 ) -> None:
     """Tell participants, other than the caller, of the change that an audit entry records."""
     person_ids = notifications.list_person_ids_for_participants(ctx.tx, item.group_id, participants)
-    if is_correction:  # A mistake that was corrected in time concerns nobody.
-        person_ids = [person_id for person_id in person_ids if _has_heard(ctx, person_id, [item.key])]
     change_notices.add_change_notice(ctx, audit_seq, item.text, person_ids, deadline=deadline)
 
 

@@ -96,6 +96,11 @@ def format_quoted_text(item: ActionItem) -> LazyText:
     return Text("“{text}”", text=shorten_item_text(item))
 
 
+def mark_overdue(title: TextArg) -> LazyText:
+    """Say before a title that its action item is overdue, in words as well as by a symbol."""
+    return mark_warning(Text("Overdue: {title}", title=title))
+
+
 def format_status(item: ActionItem) -> LazyText:
     """Format the assignees with the due date, or with the day on which the item was closed."""
     assignees = item.assignee_names or Text("no one")
@@ -271,7 +276,8 @@ def render_details(
     )
     shows_progress = item.has_parts and item.ended_at is None
     status = _format_progress(item) if shows_progress else format_status(item)
-    parts: list[Part] = [Bold(item.text), status, format_recurrence(item, now), facts]
+    title = mark_overdue(Bold(item.text)) if item.is_overdue(now) else Bold(item.text)
+    parts: list[Part] = [title, status, format_recurrence(item, now), facts]
     if earlier := len(notes[:-_MAX_NOTES_IN_CHAT]):
         parts.append(Footnote(Plural("{n} earlier note is not shown.", "{n} earlier notes are not shown.", n=earlier)))
     for note in notes[-_MAX_NOTES_IN_CHAT:]:

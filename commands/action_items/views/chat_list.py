@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
-from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Part, StatusLine, Tone, mark_warning, to_blocks
+from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Part, StatusLine, Tone, to_blocks
 from bot.contracts.interactions import Reply
 from bot.framework.calls import SELECTED, button_for, page_button_for, select_for, unparsed
 from bot.framework.payloads import PayloadTooLongError, encode_payload
@@ -98,7 +98,7 @@ def _format_row(item: ActionItem, access: Access, now: datetime) -> LazyText:
     elif item.assignees:
         facts = join_with_overflow_count([person.name for person in item.assignees], _MAX_NAMES_IN_ROW)
     if item.is_overdue(now):
-        title = mark_warning(title)
+        title = cards.mark_overdue(title)
         facts = Text("{assignees} · was due {due}", assignees=facts, due=item.due)
     elif item.ended_at or item.due_at:
         facts = Text("{label} · {text}", label=facts, text=ShortDay(item.ended_at) if item.ended_at else item.due)

@@ -65,6 +65,8 @@ class PollOutcome:
     """The `badge`, where it does not follow from the label or from `is_adopted`: "Agreed"."""
     ruling: Quote | None = None
     """The words of the person who set it aside on appeal."""
+    has_lapsed: bool = False
+    """Whether its decision was superseded or set aside, so that it takes no new action item."""
     is_about_meeting: bool = False
     """Whether a meeting has taken the place of a time poll's own event."""
 

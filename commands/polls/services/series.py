@@ -2,6 +2,7 @@
 
 from datetime import datetime, timedelta
 
+from bot.dates.rule_changes import RuleChange
 from bot.dates.series import DayRange, Series, find_break
 from bot.dates.timezones import move_local_time
 from bot.errors import invalid_argument_error, require_change
@@ -53,9 +54,21 @@ def edit_poll_series(ctx: Context, command: EditPollSeries) -> SeriesEdited:
     recurrence.series = series
     old_times = (usual.opens_at, usual.closes_at)
     moved_times = None if usual is poll else (poll.opens_at, poll.closes_at)
-    seq = _move_round(ctx, poll, recurrence, times, moved_times if times == old_times else None)
+    kept_times = moved_times if times == old_times else None
+    if moved_times and RuleChange(before, series, recurrence.timezone).find_new_time(usual.opens_at) == opens_at:
+        kept_times = _fit_moved_round(ctx, poll, recurrence, opens_at)
+    seq = _move_round(ctx, poll, recurrence, times, kept_times)
     change = SeriesChange(poll.key, before, series, *old_times, seq, moved_times)
     return SeriesEdited(SeriesSchedule(recurrence, poll.opens_at), notify_proposer(ctx, poll, seq), change)
+
+
+def _fit_moved_round(ctx: Context, poll: Poll, recurrence: PollRecurrence, usual_opens_at: datetime) -> _Times | None:
+    """Return the times that a round which was moved by hand keeps, or None if the one after it would come first."""
+    following = recurrence.series.find_next(usual_opens_at, recurrence.timezone, ctx.group.holidays)
+    if following is None:
+        return poll.opens_at, poll.closes_at
+    closes_at = min(poll.closes_at, following) if poll.is_check_in_or_question else poll.closes_at
+    return (poll.opens_at, closes_at) if poll.opens_at < following else None
 
 
 def undo_series_edit(ctx: Context, saved: SeriesChange) -> SeriesSchedule:

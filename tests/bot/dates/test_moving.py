@@ -25,5 +25,5 @@ from bot.dates.series import Series
 def test_later_dates_follow_at_the_same_interval(rule: str, day: int, following: str | None) -> None:
     new = datetime(2026, 12, day, 16, 30, tzinfo=UTC)
     series = Series(parse_recurrence(rule), date(2026, 12, 7))
-    moved = move_series(series, datetime(2026, 12, 7, 9, tzinfo=UTC), new, "UTC")
+    moved = move_series(series, datetime(2026, 12, 7, 9, tzinfo=UTC), new, "UTC", datetime(2026, 12, 1, tzinfo=UTC))
     assert (moved and f"{moved.find_next(new, 'UTC', ()):%d %b %H:%M}") == (following and f"{following} 16:30")
