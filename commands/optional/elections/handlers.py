@@ -14,8 +14,9 @@ from bot.i18n import ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import join_sentences
 from commands.common.context import Context
 from commands.common.delivery import estimates, policies
-from commands.optional.elections import forms, permissions, previews, selectors, views
+from commands.optional.elections import forms, permissions, selectors, views
 from commands.optional.elections.commands import OpenElection, WithdrawCandidacy
+from commands.optional.elections.forms import previews
 from commands.optional.elections.services import candidacy, new_election
 from commands.optional.elections.services.candidacy import Withdrawal
 from commands.polls.commands.closing import CancelPoll

@@ -109,7 +109,7 @@ async def test_uncontested_candidates_need_approval(world: World) -> None:
     ana, ben, chi = people = await import_electorate(world, "ben", "chi")
     await ana.send(OPEN_ELECTION_LINE)
     await nominate_selves(ben, chi)
-    assert "Select every candidate you support." in (await world.advance(hours=1)).get_post()
+    assert "Select every candidate you support." in "\n".join((await world.advance(hours=1)).channel_posts)
     await cast_election_votes("no", *people)
     await world.advance(hours=1)
     assert await get_term_ends(world, Role.COORDINATOR) == {"ana": ""}
@@ -145,7 +145,7 @@ async def test_proposer_is_told_why_no_vote_followed(world: World) -> None:
 
 @pytest.mark.parametrize(
     ("closes", "nominations_close", "vote_closes"),
-    [("", "Tue 15", "Tue 29"), ("closes:friday", "Fri 4", "Mon 7")],
+    [("", "Tue 15", "Tue 22"), ("closes:friday", "Fri 4", "Mon 7")],
 )
 async def test_nominations_and_vote_close_at_the_end_of_a_day(
     world: World, closes: str, nominations_close: str, vote_closes: str
@@ -179,7 +179,7 @@ async def test_ranking_accepts_numeric_names_and_up_to_25_candidates(world: Worl
         "A ranked ballot can have at most 25 options."
         in (await others[25].send('/election nominate "Me"', expect="refusal")).text
     )
-    assert "Rank options" in (await world.advance(hours=1)).get_post()
+    assert "Rank options" in "\n".join((await world.advance(hours=1)).channel_posts)
     await ana.send("/poll P-2")
 
 

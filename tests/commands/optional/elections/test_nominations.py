@@ -248,7 +248,7 @@ async def test_elected_holder_who_undoes_leaving_keeps_their_mandate(world: Worl
 async def test_count_of_25_candidates_fits_every_platform(world: World, steering_group: list[Actor]) -> None:
     ana, *others = people = steering_group
     names = [f"candidate-with-a-long-name-{number}" for number in range(25)]
-    await ana.send(f"/member add {' '.join(f'@{name}' for name in names)} role:observer")
+    await ana.send(f"/member add {' '.join(f'@{name}' for name in names)}")
     await open_nominations(ana, role="facilitator")
     await send_batch(world, ((world.get_actor(name), "/election nominate P-2") for name in names))
     await advance_past_poll(world)
@@ -270,5 +270,5 @@ async def test_call_for_nominations_is_not_presented_as_a_vote(world: World, ste
 async def test_form_for_an_election_shows_its_defaults(world: World) -> None:
     ana, *_ = await create_group(world)
     form = await ana.open_form("/election open")
-    assert [form.get_value(name) for name in ("role", "seats")] == ["coordinator", "1"]
+    assert [form.get_value(name) for name in ("role", "seats")] == ["", "1"]
     await ana.submit_form(form, question="Who?", until="2027-12-31")

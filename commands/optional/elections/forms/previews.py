@@ -55,7 +55,7 @@ def make_election_preview(ctx: Context, command: OpenElection, *, has_term: bool
     rules = charters.get_current(ctx.tx, ctx.group.id).rules
     policy = rules.get_policy(rules.get_kind_or_default(ELECTION_POLL_KIND))
     roll = office_votes.make_election_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now)
-    sizes = compute_office_vote_roll_sizes(ctx.tx, ctx.group.id, roll, policy.affiliation_cap)
+    sizes = compute_office_vote_roll_sizes(ctx.tx, ctx.group.id, roll, policy.affiliation_cap or 0)
     vote_count = sum(size.eligible_count for size in sizes)
     favors_majority = election.seat_count > 1 and policy.tally_method != TallyMethod.SCOTTISH_STV
     effects = list_effects(ctx, command, plan)

@@ -15,7 +15,7 @@ from commands.common.context import Context
 from commands.common.forms import pass_entity
 from commands.optional.elections import permissions, selectors, views
 from commands.optional.elections.commands import OpenElection
-from commands.optional.elections.previews import make_election_preview
+from commands.optional.elections.forms.previews import make_election_preview
 from commands.optional.elections.services.new_election import DEFAULT_NOMINATION_DAYS
 from storage.offices import elections
 from storage.offices.elections import Election
