@@ -273,6 +273,7 @@ class TurnAudit(AuditKind):
     ACCEPTED = "turn.accepted"
     DECLINED = "turn.declined"
     SWAP_DECLINED = "turn.swap_declined"
+    SWAP_LAPSED = "turn.swap_lapsed"
     SWAPPED = "turn.swapped"
     TAKEN_OVER = "turn.taken_over"
     OVERRIDDEN = "turn.overridden"

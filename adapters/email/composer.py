@@ -75,6 +75,9 @@ class EmailComposer[T: Transaction]:
                 settings_url=f"{self._links.url}/account",
                 calendar_events=content.calendar_events,
             )
+            if stop := content.stop_button:
+                link = stop.label, self._links.make_personal_url(make_claims(account, stop))
+                email = replace(email, minor_links=[*email.minor_links, link])
             if content.public_page_path:
                 email = replace(
                     email, button_url=f"{self._links.url}{content.public_page_path}", answer_links=(), minor_links=()

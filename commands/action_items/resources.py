@@ -18,6 +18,7 @@ from bot.ids import ParticipantNumber
 from bot.normalize import normalize_name
 from commands.action_items import commands, domain, permissions, schemas, selectors
 from commands.action_items.views import cards
+from commands.action_items.views.standing import format_standing
 from commands.common.context import Context
 from storage import action_items, audit
 from storage.account import delivery_log
@@ -39,11 +40,13 @@ def list_action_items(
     """List action items, by default the open ones in the order of their due dates."""
     if filters.poll and not is_short_id_visible(ctx, filters.poll):
         return CursorPage[schemas.ActionItem](items=[], next_cursor=None)
+    is_overdue = filters.state is commands.ListFilter.OVERDUE
     rows = action_items.search_action_items(
         ctx.tx,
         ctx.group.id,
         ctx.visible_since,
-        state=filters.state,
+        state=ActionItemStatus.OPEN if is_overdue else ActionItemStatus(filters.state),
+        due_by=ctx.now if is_overdue else None,
         text=filters.search,
         participant=ParticipantNumber(filters.assignee) if filters.assignee else None,
         stakeholder_id=None if ctx.sees_only_public_content else filters.stakeholder_group,
@@ -178,6 +181,7 @@ def _to_schemas(ctx: Context, rows: Sequence[ActionItem]) -> list[schemas.Action
             text=ctx.localize(verbatim_text(row.text)),
             state=row.state,
             state_label=ctx.localize(_STATE_LABELS[row.state]),
+            standing_note=ctx.localize_optional(format_standing(row.decision_state)),
             urgency=_find_urgency(row, ctx.now),
             assignees=[people[number] for number in row.assignee_numbers],
             is_for_each=row.is_for_each,

@@ -3,11 +3,12 @@
 from bot.framework import hooks
 from bot.framework.audit_kinds import OrdinaryAct
 from bot.framework.events import GroupCreated, GroupHolidayChanged, GroupTimezoneChanged
-from bot.framework.feature import EntityLookup, Feature, OutboxMessageType, handle_job, listen_for
+from bot.framework.feature import EntityLookup, Feature, LinkPermission, OutboxMessageType, handle_job, listen_for
 from bot.framework.member_events import PersonTimezoneChanged
 from bot.framework.router import collect_handlers
 from bot.i18n import Text
 from commands.digests import handlers, jobs, listeners, resources, summaries
+from commands.digests.commands import UnsubscribeFromDigest
 from commands.digests.notifications import issues, personal, pinned_card
 from commands.digests.selectors.schedules import get_schedule_and_lock_group
 from storage.audit_kinds import DigestAudit
@@ -22,6 +23,7 @@ feature = Feature[UnitOfWork](
     description=Text("Digests of the group’s activity"),
     resources=resources.RESOURCES,
     commands=collect_handlers(handlers.router),
+    link_permissions={UnsubscribeFromDigest: LinkPermission(None, needs_button=True, sends_receipt=False)},
     jobs=(handle_job(schedules.SEND_DIGEST_JOB, jobs.send_digest),),
     entity_lookups=(
         EntityLookup(

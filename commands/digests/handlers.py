@@ -129,7 +129,7 @@ def subscribe_to_digest(ctx: Context, command: SubscribeToDigest) -> Reply:
 @router.command(restores_rows=True)
 def unsubscribe_from_digest(ctx: Context, command: UnsubscribeFromDigest) -> Reply:
     """Stop the caller's own digest. A coordinator is also offered to stop it for everyone."""
-    was_subscribed = subscriptions.is_subscribed(ctx.tx, ctx.group.id, ctx.person_id)
+    was_subscribed = subscriptions.receives_digest(ctx.tx, ctx.group.id, ctx.person_id)
     if was_subscribed:
         subscriptions.set_subscription(ctx.tx, ctx.group.id, ctx.person_id, is_active=False)
     active = [to for to in DigestAudience if ctx.is_coordinator and services.find_series(ctx, ScheduleAudience(to))]

@@ -61,7 +61,7 @@ def get_digest(ctx: Context, command: ShowDigest, filters: schemas.DigestFilters
         period_label=ctx.localize(views.format_period(content.since, content.end)),
         is_archived=is_archived,
         headline=ctx.localize(headline) if headline else "",
-        needs_you=_make_section(ctx, content.needs_you),
+        needs_you=_make_section(ctx, content.requests),
         waiting=_make_section(ctx, content.waiting + views.summarize_stale_tasks(content)),
         done=_make_section(ctx, content.results + content.records + content.finished),
         answers=_make_section(ctx, content.answers),

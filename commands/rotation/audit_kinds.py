@@ -68,6 +68,9 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
     TurnAudit.SWAP_DECLINED: OrdinaryAct(
         Text("Request to take over a turn declined"), visibility=AuditVisibility.PUBLIC
     ),
+    TurnAudit.SWAP_LAPSED: OrdinaryAct(
+        Text("Request to swap ended without an answer"), visibility=AuditVisibility.PUBLIC
+    ),
     TurnAudit.SWAPPED: OrdinaryAct(
         Text("Rotation turns swapped"), visibility=AuditVisibility.PUBLIC, public_facts=("previous", "new", "for")
     ),

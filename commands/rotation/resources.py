@@ -19,9 +19,11 @@ from commands.rotation.domain.next_turn import NextTurn
 from commands.rotation.domain.plan import RotationState
 from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from commands.rotation.domain.schedule import get_last_day
+from commands.rotation.domain.standing import get_standing
 from commands.rotation.schemas import TurnState
 from commands.rotation.selectors import entities, plans
 from commands.rotation.views import labels, notices, overview
+from commands.rotation.views.standing import STANDING_LABELS, format_standing
 from storage.groups.tables import Participant
 from storage.members import memberships
 from storage.members.references import get_stakeholder_group_refs
@@ -194,13 +196,17 @@ def _convert_turns(
             stakeholder_group=refs.get(stakeholder_id) if stakeholder_id else None,
         )
 
-    return [
-        schemas.Turn(
+    def convert(turn: Turn) -> schemas.Turn:
+        standing = get_standing(turn, ctx.now, public=ctx.sees_only_public_content)
+        return schemas.Turn(
             id=turn.short_id,
             rotation_id=turn.rotation.short_id,
             role_label=ctx.localize(labels.format_role_label(turn.rotation.role)),
             is_facilitation=turn.rotation.role == FACILITATOR_ROLE_NAME,
             state=_get_state(turn),
+            standing=standing,
+            standing_label=ctx.localize_optional(STANDING_LABELS.get(standing)),
+            standing_note=ctx.localize_optional(format_standing(turn, standing)),
             starts_at=turn.starts_at,
             ends_at=turn.ends_at,
             last_day=get_last_day(turn),
@@ -210,8 +216,8 @@ def _convert_turns(
             swap_request=ctx.localize_optional(_describe_swap_request(ctx, turn)),
             actions=list_allowed_actions(ctx, _list_turn_buttons(ctx, turn, state)),
         )
-        for turn in rows
-    ]
+
+    return [*map(convert, rows)]
 
 
 RESOURCES = (

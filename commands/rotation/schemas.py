@@ -16,6 +16,7 @@ from bot.domain.schemas import (
     SinglePage,
     StakeholderGroupRef,
 )
+from commands.rotation.domain.standing import TurnStanding
 from storage.rotation.rotations import TurnSharingRule
 
 
@@ -39,6 +40,11 @@ class Turn(Exportable):
     role_label: str
     is_facilitation: bool
     state: TurnState
+    standing: TurnStanding
+    standing_label: str | None
+    """The standing in two words. Null if it is settled."""
+    standing_note: str | None
+    """The same in sentences, with the reason."""
     starts_at: AwareDatetime
     ends_at: AwareDatetime
     last_day: AwareDatetime

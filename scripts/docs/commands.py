@@ -85,6 +85,7 @@ AUDIENCE_OVERRIDES = {
     "poll hide": "the option’s author; facilitators",
     "reminder cancel": "the creator; facilitators",
     "action decline": "the assignee",
+    "action remind": "coordinators; whoever assigned it, once it is overdue",
     "action cancel": "the creator; facilitators",
     **dict.fromkeys(("reminder edit", "reminder snooze", "reminder done"), "the creator; coordinators"),
     **dict.fromkeys(

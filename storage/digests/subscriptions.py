@@ -34,16 +34,16 @@ class DigestSubscription(Model, table=True):
         Text("your subscriptions to digests"), foreign_key="person.id", primary_key=True, index=True, sa_type=sa.Integer
     )
     is_active: bool = True
-    """False for a coordinator who has unsubscribed."""
+    """False for somebody who has unsubscribed from a digest that they would get by default."""
 
 
-_RECEIVES_ISSUES = sa.func.coalesce(
+_CHOICE = (
     select(col(DigestSubscription.is_active))
     .where(DigestSubscription.group_id == Membership.group_id, DigestSubscription.person_id == Membership.person_id)
     .correlate(Membership)
-    .scalar_subquery(),
-    IS_COORDINATOR_CONDITION,
+    .scalar_subquery()
 )
+_RECEIVES_ISSUES = sa.func.coalesce(_CHOICE, IS_COORDINATOR_CONDITION)
 _SUBSCRIBERS = select(col(Membership.person_id)).where(ACTIVE_MEMBERSHIP_CONDITION, _RECEIVES_ISSUES)
 
 
@@ -53,11 +53,21 @@ def is_subscribed(session: Session, group_id: int, person_id: PersonId) -> bool:
     return session.exec(query).first() is not None
 
 
+def receives_digest(session: Session, group_id: int, person_id: PersonId) -> bool:
+    """Return whether a member gets the group's issues, or the weekly digest of those without a chat."""
+    query = select(col(Membership.person_id)).where(ACTIVE_MEMBERSHIP_CONDITION, _RECEIVES_ISSUES | _RECEIVES_WEEKLY)
+    return (
+        session.exec(query.where(Membership.group_id == group_id, Membership.person_id == person_id)).first()
+        is not None
+    )
+
+
 def set_subscription(session: Session, group_id: int, person_id: PersonId, *, is_active: bool) -> None:
-    """Subscribe or unsubscribe a member. A choice is stored only if it differs from their role's default."""
+    """Subscribe or unsubscribe a member. A choice is stored only if it differs from their default."""
     own = col(DigestSubscription.group_id) == group_id, col(DigestSubscription.person_id) == person_id
     session.exec(delete(DigestSubscription).where(*own))
-    if is_subscribed(session, group_id, person_id) != is_active:
+    receives = is_subscribed if is_active else receives_digest
+    if receives(session, group_id, person_id) != is_active:
         session.add(DigestSubscription(group_id=group_id, person_id=person_id, is_active=is_active))
 
 
@@ -92,7 +102,7 @@ ISSUES_INBOX_QUERY = (
 )
 """The inbox query for the issues of the groups that a person coordinates or subscribes to."""
 _RECEIVES_WEEKLY = sa.and_(
-    IS_EMAIL_ONLY_CONDITION, HAS_JOINED_CONDITION, (IS_COORDINATOR_CONDITION | _RECEIVES_ISSUES).is_not(True)
+    IS_EMAIL_ONLY_CONDITION, HAS_JOINED_CONDITION, _CHOICE.is_(None), IS_COORDINATOR_CONDITION.is_not(True)
 )
 WEEKLY_INBOX_QUERY = select(Membership).where(_IS_OWN_MEMBERSHIP, _RECEIVES_WEEKLY)
 """The inbox query for the other memberships of a person without a chat."""

@@ -441,6 +441,11 @@ def set_backup(session: Session, turn: Turn, number: ParticipantNumber | None, n
         session.expire(turn, ["backup"])  # A loaded relationship does not follow its column.
 
 
+def end_swap_request(turn: Turn) -> None:
+    """End the request to take this turn. Those that ask for it in return stay."""
+    turn.swap_requester_number = turn.swap_partner_number = turn.swap_turn_id = None
+
+
 def cancel_swap_requests(session: Session, turn_id: int) -> None:
     """Cancel the swap requests that offer this turn or ask for it in return."""
     involved = (col(Turn.id) == turn_id) | (col(Turn.swap_turn_id) == turn_id)

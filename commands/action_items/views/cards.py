@@ -41,6 +41,7 @@ from bot.i18n import (
     to_text,
     verbatim_text,
 )
+from bot.ids import ParticipantNumber
 from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import (
     format_hiding_notice,
@@ -67,6 +68,7 @@ from commands.action_items.commands import (
     TakeActionItem,
 )
 from commands.action_items.domain import Access, ItemSnapshot, PastedItem
+from commands.action_items.views.standing import format_standing
 from commands.common.delivery.estimates import DeliveryEstimate
 from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
 
@@ -277,7 +279,7 @@ def render_details(
     shows_progress = item.has_parts and item.ended_at is None
     status = _format_progress(item) if shows_progress else format_status(item)
     title = mark_overdue(Bold(item.text)) if item.is_overdue(now) else Bold(item.text)
-    parts: list[Part] = [title, status, format_recurrence(item, now), facts]
+    parts: list[Part] = [title, status, format_standing(item.decision_state), format_recurrence(item, now), facts]
     if earlier := len(notes[:-_MAX_NOTES_IN_CHAT]):
         parts.append(Footnote(Plural("{n} earlier note is not shown.", "{n} earlier notes are not shown.", n=earlier)))
     for note in notes[-_MAX_NOTES_IN_CHAT:]:
@@ -454,9 +456,11 @@ def make_reassign_button(item: ActionItem) -> Button:
     return button_for(Text("Reassign"), partial(AssignActionItem, action=item), item.group_id)
 
 
-def make_overdue_button(item: ActionItem) -> Button:
-    """Build a coordinator's button for an overdue action item: remind the assignees, or else find one."""
-    return _make_remind_button(item) if item.assignees else make_reassign_button(item)
+def list_overdue_buttons(item: ActionItem, reader: ParticipantNumber | None) -> tuple[Button, ...]:
+    """List the button that chases an overdue action item: it reminds the other assignees, or else finds one."""
+    if not item.assignees:
+        return (make_reassign_button(item),)
+    return (_make_remind_button(item),) if any(person.number != reader for person in item.pending_assignees) else ()
 
 
 def _make_remind_button(item: ActionItem) -> Button:

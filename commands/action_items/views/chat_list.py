@@ -21,6 +21,7 @@ from commands.action_items.commands import (
 )
 from commands.action_items.domain import Access, ListQuery, format_assignee_numbers
 from commands.action_items.views import cards
+from commands.action_items.views.standing import format_standing
 from storage.action_items import ActionItem, OpenCounts
 
 _MAX_NAMES_IN_ROW = 3
@@ -102,6 +103,8 @@ def _format_row(item: ActionItem, access: Access, now: datetime) -> LazyText:
         facts = Text("{assignees} · was due {due}", assignees=facts, due=item.due)
     elif item.ended_at or item.due_at:
         facts = Text("{label} · {text}", label=facts, text=ShortDay(item.ended_at) if item.ended_at else item.due)
+    if standing := format_standing(item.decision_state):
+        facts = Text("{label} · {text}", label=facts, text=standing)
     return Text("{title}{separator}{facts} · {id}", title=title, separator=_ROW_BREAK, facts=facts, id=item.short_id)
 
 

@@ -18,6 +18,8 @@ class InboxItem(Schema):
     """The short id of what it concerns, such as "P-1"."""
     topic_id: str | None
     """The short id of its topic: the poll's for an objection or a comment, and otherwise `subject_id`."""
+    earlier_ids: list[str]
+    """For a repeating action item, the missed dates for which it stands too."""
     group_address: str | None
     due_at: AwareDatetime | None
     is_overdue: bool

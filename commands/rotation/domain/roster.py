@@ -10,6 +10,21 @@ from commands.rotation.domain.role_input import FACILITATOR_ROLE_NAME
 from storage.rotation.turns import Turn, TurnStatus
 
 
+class SwapRequest(NamedTuple):
+    """A holder's request that another member take a turn, perhaps in return for one of theirs."""
+
+    requester_number: ParticipantNumber
+    partner_number: ParticipantNumber
+    return_turn_id: int | None
+
+
+def find_swap_request(turn: Turn) -> SwapRequest | None:
+    """Return the request to take a turn that awaits its answer, if any."""
+    if turn.swap_requester_number is None or turn.swap_partner_number is None:
+        return None
+    return SwapRequest(turn.swap_requester_number, turn.swap_partner_number, turn.swap_turn_id)
+
+
 class Duty(NamedTuple):
     """What members have to know about one unfinished turn."""
 
@@ -21,6 +36,7 @@ class Duty(NamedTuple):
     """Its holders, if it is running."""
     involved_numbers: frozenset[ParticipantNumber]
     """Its backup, whoever is asked to swap, and its present and former holders once it has been offered."""
+    swap_request: SwapRequest | None
     revision: Hashable
     """A value that differs after any other change to the turn."""
 
@@ -67,7 +83,8 @@ def make_duty(turn: Turn) -> Duty:
         holder_numbers=frozenset(turn.holder_numbers),
         serving_numbers=frozenset(turn.holder_numbers) if turn.state == TurnStatus.RUNNING else frozenset(),
         involved_numbers=frozenset(involved),
-        revision=(turn.calendar_sequence, turn.swap_partner_number, turn.rotation.holders_per_turn, answers),
+        swap_request=find_swap_request(turn),
+        revision=(turn.calendar_sequence, turn.rotation.holders_per_turn, answers),
     )
 
 

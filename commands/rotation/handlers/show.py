@@ -14,8 +14,10 @@ from commands.rotation import permissions
 from commands.rotation.commands import OverrideTurn, RotationSection, ShowRotation
 from commands.rotation.domain.confirmation import TurnOfferKind, find_turn_offer_kind
 from commands.rotation.domain.plan import RotationState
+from commands.rotation.domain.standing import TurnStanding, get_standing
 from commands.rotation.selectors import plans
 from commands.rotation.views import double_roles, labels, overview
+from commands.rotation.views.standing import format_standing
 from storage.rotation import rotations
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
@@ -60,10 +62,14 @@ def show_rotation(ctx: Context, command: ShowRotation) -> Reply:
             plans.explain_vacancies(ctx, state) or ([] if ctx.is_outsider else overview.list_undeclared(state)),
             warning=render_double_roles(state.rotation),
             next_turn=next_turns.get(state.rotation.key),
-            shows_answers=not ctx.is_outsider,
+            standings=_get_standings(ctx, state.turns),
         )
         for state, counts in zip(shown, plans.count_served_turns(ctx, shown), strict=True)
     )
+
+
+def _get_standings(ctx: Context, listed: Sequence[Turn]) -> dict[int, TurnStanding]:
+    return {turn.id: get_standing(turn, ctx.now, public=ctx.sees_only_public_content) for turn in listed}
 
 
 def _list_buttons(ctx: Context, state: RotationState) -> list[Button]:
@@ -112,10 +118,13 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
     )
     if next_turn:
         explanation.append(labels.format_next_turn(next_turn))
+    if turn and (note := format_standing(turn, get_standing(turn, ctx.now, public=ctx.sees_only_public_content))):
+        explanation.insert(0, note)
     if turn:
         override_reason = "" if ctx.sees_only_public_content else plans.get_override_reason(ctx.tx, turn)
         explanation.insert(0, overview.explain_choice_of_holders(turn, override_reason))
     schedule = plans.describe_schedule(ctx, state.rotation)
+    standings = _get_standings(ctx, [*state.turns, turn] if turn else state.turns)
     blocks = overview.render_order_explanation(
         state.rotation,
         state.upcoming_turns[:TURNS_SHOWN_IN_ORDER_EXPLANATION],
@@ -123,6 +132,8 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
         explanation,
         schedule,
         list(own_buttons),
+        standings,
     )
-    item = overview.make_turn_list_item(turn) if turn else overview.make_rotation_list_item(state.rotation, schedule)
-    return Reply(blocks, list_item=item)
+    if turn:
+        return Reply(blocks, list_item=overview.make_turn_list_item(turn, standings[turn.id]))
+    return Reply(blocks, list_item=overview.make_rotation_list_item(state.rotation, schedule))

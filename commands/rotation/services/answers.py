@@ -134,7 +134,7 @@ def decline_turn(ctx: Context, turn: Turn, kind: TurnOfferKind, reason: str) -> 
             change_notices.add_change_notice(
                 ctx, audit_seq, turn.rotation.role, requester, headline=headline, speed=Speed.AT_ONCE
             )
-            turns.cancel_swap_requests(tx, turn.id)
+            turns.end_swap_request(turn)
         elif holder and turn.state == TurnStatus.RUNNING:
             _step_down(ctx, turn, holder)
         elif holder:

@@ -24,6 +24,7 @@ decision appeal: decision reason (button)
 decision determine: poll designation rationale effect (button)
 decision respond: decision text designation effect (button)
 decision show: decision
+digest unsubscribe: - (button) (no receipt)
 election nominate: poll statement
 election withdraw: poll (button)
 email reply: poll choice text kind hash (button)

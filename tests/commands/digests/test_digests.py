@@ -350,11 +350,12 @@ async def test_balance_shows_votes_and_contributions_as_percentages(world: World
     assert rows["civil society"][1] == "100%"
 
 
-async def test_needs_you_goes_beyond_the_limit_of_the_inbox(world: World) -> None:
+async def test_inbox_and_digest_count_many_duties_alike(world: World) -> None:
     ana, *_ = await create_group(world)
     for number in range(12):
         await ana.send(f'/action add "Task {number}" due:tomorrow')
     assert (await ana.send("/digest show")).text.count("Task ") == 12
+    assert "12 things need you" in (await ana.send("/inbox")).text
 
 
 async def test_notices_do_not_need_the_reader(world: World) -> None:

@@ -55,7 +55,7 @@ def compare(ctx) -> set[str]:
                 assert (item.topic_id or item.key) in shown, (function.__name__, item.key)
                 asking.add(function.__module__)
     rows = merge_by_topic(ctx.registry.list_inbox_items(ctx))
-    assert len(content.needs_you) >= sum(not row.is_informational for row in rows)
+    assert len(content.requests) == sum(not row.is_informational for row in rows)
     return asking
 
 

@@ -7,6 +7,8 @@ from typing import Final
 from bot.framework.hooks import ExtensionPoint
 from bot.i18n import Text, verbatim_text
 from bot.rendering.phrases import format_name_or_placeholder, format_participant
+from commands.action_items.permissions import get_visible_item
+from commands.action_items.views.standing import format_standing
 from commands.common.context import Context
 from commands.community.search.schemas import SearchResult, SearchSnippet, TextSpan
 from commands.community.search.selectors import matching
@@ -14,8 +16,9 @@ from commands.polls.schemas import OutcomeTone
 from commands.polls.selectors.details import NAMED_VOTE_STATES
 from commands.polls.selectors.read_models import summarize_polls
 from commands.polls.views.labels import format_objection_author
-from storage import search
+from storage import action_items, search
 from storage.action_items import ActionItemStatus
+from storage.decisions.decisions import DecisionStatus
 from storage.objections.objections import Objection
 from storage.search import Passage, PassageKind, Record
 
@@ -64,12 +67,18 @@ def make_results(ctx: Context, records: Sequence[Record], words: Sequence[str]) 
 def _list_states(ctx: Context, records: Sequence[Record]) -> list[tuple[str, OutcomeTone | None]]:
     polls = search.list_polls(ctx.tx, records)
     summaries = {row.id: summary for row, summary in zip(polls, summarize_polls(ctx, polls), strict=True)}
+    has_tasks = any(record.action_state is ActionItemStatus.OPEN for record in records)
+    ended = DecisionStatus.SUPERSEDED, DecisionStatus.SET_ASIDE
+    tasks = action_items.list_implementing(ctx.tx, ctx.group.id, ended) if has_tasks else ()
+    standings = {task.short_id: format_standing(get_visible_item(ctx, task).decision_state) for task in tasks}
     states: list[tuple[str, OutcomeTone | None]] = []
     for record in records:
         if record.state_label:
             states.append((ctx.localize(record.state_label), None))
         elif record.action_state:
             label, tone = _ACTION_STATES[record.action_state]
+            if standing := standings.get(record.short_id):
+                label = Text("{label} · {text}", label=label, text=standing)
             states.append((ctx.localize(label), tone))
         elif record.poll_id:
             poll = summaries[record.poll_id]
