@@ -108,7 +108,7 @@ def to_words(text) -> str:
 @pytest.mark.parametrize("state", RecordState)
 async def test_every_view_of_a_record_states_its_standing(site: Site, state: RecordState) -> None:
     world = site.world
-    await play(world, RECORD_HISTORIES[state])
+    await play(world, RECORD_HISTORIES[state] + "\n+1")
 
     def read(tx):
         record = polls.find_by_number(tx, 1, 1)
@@ -181,7 +181,7 @@ async def test_inbox_overview_and_digest_name_the_same_duties(site: Site) -> Non
     waiting = {}
     asked = set()
 
-    for hours in (1, 72, 120):
+    for hours in (1, 72, 168):
         await world.advance(hours=hours)
         for name, client in clients.items():
             requests = (await read_model(world, name, "inbox")).requests
