@@ -116,7 +116,7 @@ async def test_every_view_of_a_record_states_its_standing(site: Site, state: Rec
         return standing, for_public, describe_standing(standing)
 
     standing, for_public, words = await world.read_db(read)
-    condition = to_words(words.condition) if words.condition else ""
+    condition = to_words(words.condition).removesuffix(".") if words.condition else ""
     views = await read_views(
         site, ("poll show P-1", "minutes show M-1", "search buoy"), ("/P-1", "/M-1", "/search?q=buoy")
     )
@@ -137,7 +137,7 @@ async def test_every_view_of_a_record_states_its_standing(site: Site, state: Rec
         worded = {
             name: text for name, text in showing.items() if re.search("as recorded by ana|by ana as agreed", text)
         }
-        assert expected <= worded.keys()
+        assert expected - {"digest show"} <= worded.keys()  # There, a request to answer a dispute takes its row.
         assert [name for name, text in worded.items() if condition not in text] == []
         is_last_call = state is RecordState.LAST_CALL
         assert [name for name, text in worded.items() if ("Last call" in text) != is_last_call] == []

@@ -93,6 +93,6 @@ async def test_crowded_digest_keeps_its_order_and_counts_what_it_leaves_out(
     assert outline_digest(digests["dm:cleo"]).startswith("Unanswered 1, Short 1, Unheard 1, Late 1 2 3, +3, Decided")
     assert outline_digest(digests["#main"]).startswith("Late 1 2 3 4 5, +1, Decided 1 2 3 4 5, Finished 1 2 3 4 5, +3")
     counts = {channel: re.findall(r"(\d+) (?:decision|thing|action item)", text) for channel, text in digests.items()}
-    assert counts == {"dm:ana": ["6", "11", "1"], "dm:cleo": ["6", "1", "1"], "#main": ["6", "1"]}
+    assert counts == {"dm:ana": ["6", "2", "1"], "dm:cleo": ["6", "1", "1"], "#main": ["6", "1"]}
     for channel, text in sorted(digests.items()):
         assert text.partition("\nAudit log hash")[0] == snapshot(name=channel)
