@@ -198,6 +198,7 @@ class PollAudit(AuditKind):
     POSTPONED = "poll.postponed"
     LAST_CALL = "poll.last_call"
     REPLY_AWAITED = "poll.reply_awaited"
+    SEAT_AWAITED = "poll.seat_awaited"
     TIME_RESTORED = "poll.time_restored"
     EMAIL_DELAYED = "poll.email_delayed"
     HOLIDAY_ADDED = "poll.holiday_added"

@@ -38,6 +38,7 @@ RECORD_LABELS: Final[Mapping[str, Text]] = {
     PollAudit.EXTENDED: Text("Deadline for disputes changed"),
     PollAudit.POSTPONED: Text("Deadline for disputes changed"),
     PollAudit.REPLY_AWAITED: Text("Deadline for disputes changed"),
+    PollAudit.SEAT_AWAITED: Text("Deadline for disputes changed"),
     PollAudit.LAST_CALL: Text("Record extended for a last call"),
     PollAudit.CLOSED: Text("Time for disputes ended"),
     BallotAudit.CAST: Text("Response to a record given"),

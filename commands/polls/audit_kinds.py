@@ -103,6 +103,11 @@ AUDIT_KINDS: Final[Mapping[AuditKind, OrdinaryAct | PrivilegedAct]] = {
         visibility=AuditVisibility.PUBLIC,
         public_facts=_DEADLINE_FACTS,
     ),
+    PollAudit.SEAT_AWAITED: OrdinaryAct(
+        Text("Poll extended after a delegate’s recusal"),
+        visibility=AuditVisibility.PUBLIC,
+        public_facts=_DEADLINE_FACTS,
+    ),
     PollAudit.TIME_RESTORED: OrdinaryAct(
         Text("Poll extended after an outage"), visibility=AuditVisibility.PUBLIC, public_facts=_DEADLINE_FACTS
     ),

@@ -33,6 +33,8 @@ class Agreement(Model, table=True):
     """Whether the recorder was a facilitator or coordinator when they wrote it, whatever they are now."""
     replaced_poll_id: int | None = Field(default=None, foreign_key="poll.id", index=True)
     """The earlier record that this one replaces, if any. That one stays in force until this one becomes final."""
+    meeting_seat_count: int | None = None
+    """How many seats there were when its meeting ended. None without seats, or if no meeting had ended."""
 
 
 class AgreementAttendee(Model, table=True):

@@ -63,6 +63,8 @@ class PollChangeKind(StrEnum):
     """The close was postponed to hear from silent stakeholder groups."""
     REPLY_AWAITED = "reply_awaited"
     """The close was postponed because a late reply by email could not be counted."""
+    SEAT_AWAITED = "seat_awaited"
+    """The close was postponed because a delegate recused themselves late, so that a colleague can vote."""
     TIME_RESTORED = "time_restored"
     """The close was postponed by the working time that an outage or refused email took."""
     RENEWED = "renewed"

@@ -45,8 +45,9 @@ async def test_slack_elects_by_seats_and_removes_a_delegate_during_a_holiday_vot
     await ben.run_command("election nominate P-1")
     await slack.advance(days=7, hours=3, minutes=1)
     ballot = slack.get_message("Should Ben be elected")
-    for member, choice in ((ada, "No"), (ben, "Yes"), (ana, "Yes")):
-        await member.click_button(choice, ballot)
+    await ada.click_button("No", ballot)
+    await ben.click_button("Confirm: Yes", await ben.click_button("Yes", ballot))
+    await ana.click_button("Yes", ballot)
     await slack.advance(minutes=30)
     assert "Elected: Ben" in ballot.block_text
     assert "2 of 2 organisations" in ballot.block_text
@@ -75,8 +76,10 @@ async def test_discord_elects_by_seats_and_shuts_a_delegate_out_during_a_holiday
         await ana.run_line(line)
     await ben.run_line("election nominate P-1")
     await discord.advance(days=7, hours=3, minutes=1)
-    for member, choice in ((ada, "No"), (ben, "Yes"), (ana, "Yes")):
-        await member.click(choice, discord.get_message("Passes with a majority"))
+    ballot = discord.get_message("Passes with a majority")
+    await ada.click("No", ballot)
+    await ben.click("Confirm: Yes", (await ben.click("Yes", ballot)).data)
+    await ana.click("Yes", ballot)
     await discord.advance(minutes=30)
     assert "Ben (Chair until" in (await ana.run_line("member list")).text
 

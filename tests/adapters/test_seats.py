@@ -21,11 +21,13 @@ async def test_slack_tells_the_replaced_delegate_who_votes_again(slack: SlackRig
         await ana.run_command(line)
     await ana.run_command("vote P-1 yes")
 
-    assert "This replaces Ana’s vote." in (await ben.run_command("vote P-1 no")).block_text
+    question = await ben.run_command("vote P-1 no")
+    assert "Ana has already voted for Benco." in question.block_text
+    assert "This replaces Ana’s vote." in (await ben.click_button("Confirm: No", question)).block_text
     await slack.advance(minutes=10)
 
     form = await ana.click_for_modal("Vote again", slack.get_message("Ben has replaced your vote for Benco", to=ana))
-    assert "This replaces Ben’s vote." in (await ana.submit_modal(form, {"choice": "yes"})).block_text
+    assert "Ben has already voted for Benco." in str(await ana.submit_modal(form, {"choice": "yes"}))
     assert slack.get_message("Turnout: 1 of 1 organisation")
 
 
@@ -36,7 +38,8 @@ async def test_discord_tells_the_replaced_delegate_but_not_the_channel(discord: 
         await ana.run_line(line)
     await ana.run_command("vote", poll="P-1", choice="yes")
 
-    assert "This replaces Ana’s vote." in (await ben.run_command("vote", poll="P-1", choice="no")).text
+    question = await ben.run_command("vote", poll="P-1", choice="no")
+    assert "This replaces Ana’s vote." in (await ben.click("Confirm: No", question.data)).text
     await discord.advance(minutes=10)
 
     assert "Ben has replaced your vote for Benco" in (await ana.run_command("inbox")).text
@@ -57,7 +60,10 @@ async def test_a_vote_through_the_api_replaces_one_from_an_emailed_link(site: Si
     site.mail_server.take_emails()
 
     client = await create_api_client(site, ana)
-    voted = await client.post("polls/P-1/votes", {"ballot": {"type": "choice", "choice": "no"}})
+    vote = {"ballot": {"type": "choice", "choice": "no"}}
+    refused = await client.post("polls/P-1/votes", vote, expect="any")
+    assert (refused.status, "Amina Diallo has already voted for Benco" in refused.text) == (409, True)
+    voted = await client.post("polls/P-1/votes", {**vote, "replace": True})
     await site.world.advance(minutes=10)
 
     assert (voted["turnout"]["voted"], voted["turnout"]["eligible"]) == (1, 1)
@@ -67,6 +73,22 @@ async def test_a_vote_through_the_api_replaces_one_from_an_emailed_link(site: Si
     assert "Organisation" not in (await amina.get("/harmattan/ask/member.join")).visible_text
     await site.world.advance(days=6)
     assert [vote["organisation"] for vote in (await client.get("polls/P-1/votes"))["items"]] == ["Benco"]
+
+
+async def test_a_secret_vote_in_the_browser_is_asked_about_and_names_its_seat(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    for line in (*SETUP[:2], 'member add "Amina Diallo" affiliation:Benco', "member add @ivo affiliation:Certa"):
+        await ana.send(f"/{line}")
+    await ana.send('/poll "Adopt?" votes:secret')
+    await ana.send("/vote P-1 yes")
+
+    question = await amina.click("No", await amina.get("/harmattan/P-1"), expect="any")
+    assert "A colleague has already voted for Benco." in question.visible_text
+    page = await amina.click("Confirm: No", question)
+
+    assert "Your secret vote for Benco has been recorded." in page.visible_text
+    assert "Withdraw" not in page.visible_text
 
 
 async def test_pages_count_seats_and_offer_no_vote_to_a_represented_delegate(site: Site) -> None:

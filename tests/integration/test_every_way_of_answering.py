@@ -170,7 +170,7 @@ class Answers:
         client = self.mailbox.site.make_client()
         page = await client.get(next(url for url in links if f"choice={self.choice.replace('#', '%23')}" in url))
         if confirm := [button.text for button in page.dom.select("button") if button.text.startswith("Confirm:")]:
-            await client.click(confirm[0], page)
+            await client.click(confirm[0], page, expect="any")
         else:
             assert "The poll has changed since this email was sent" in page.visible_text
 

@@ -54,7 +54,7 @@ async def test_a_removed_delegate_gets_a_ballot_only_while_no_colleague_remains(
     await ben.send_dm("/vote P-1 yes", expect="refusal")
 
     await ana.click("Undo")
-    assert "This replaces" in (await ben.send("/vote P-1 yes")).text
+    assert "This replaces" in (await ben.send_and_confirm("/vote P-1 yes")).text
     assert NO_BALLOT in (await ada.send_dm("/poll P-1")).text
     assert "intact" in (await ana.send("/audit verify")).text
 
@@ -125,7 +125,8 @@ async def test_organisations_elect_officers_at_a_meeting_during_a_holiday(world:
     assert "Vote by Fri 25 Dec, 01:30" in await read_reply(ada, "/poll P-3")
     for poll in ("P-3", "P-4"):
         await ada.send(f"/vote {poll} no")
-        await cast_ballots(poll, "yes", ben, cy)
+        await ben.send_and_confirm(f"/vote {poll} yes")
+        await cy.send(f"/vote {poll} yes")
         await dan.send(f"/vote {poll} yes")
     await world.advance(minutes=30)
 

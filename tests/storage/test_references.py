@@ -29,6 +29,7 @@ WITHOUT_FOREIGN_KEY = {
     "short_id_counter.last_number",
     # A random value that tells one notice from the next.
     "roll_entry.replacement_key",
+    "roll_entry.vacancy_key",
 }
 """The columns that are named like references, but cannot have a foreign key."""
 

@@ -191,7 +191,7 @@ class ApiService[T: Transaction]:
         except CommandError as error:
             raise _convert_refusal(render_command_error(error, viewer.locale), ()) from error
         if SKIP_CONFIRMATION_PARAM in self._engine.signatures[operation.command.path].params_by_name:
-            arguments[SKIP_CONFIRMATION_PARAM] = "yes"
+            arguments.setdefault(SKIP_CONFIRMATION_PARAM, "yes")
         info = request.platform_info
         if caller.grant and "group" not in path_values:
             info = replace(info, can_create_group=await self._can_create_group(caller.grant.account))

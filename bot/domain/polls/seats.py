@@ -25,6 +25,10 @@ class SeatRule:
         """Count the votes of several organisations, given the number of delegates that each has."""
         return sum(map(self.count_votes, delegate_counts))
 
+    def limit_to(self, delegate_count: int) -> SeatRule:
+        """Return the rule of an organisation that began with this many delegates. Latecomers bring it no vote."""
+        return SeatRule(self.count_votes(max(delegate_count, 1)))
+
     def count_spare(self, delegate_count: int) -> int:
         """Count those of an organisation's delegates for whom no vote is left."""
         return delegate_count - self.count_votes(delegate_count)

@@ -29,6 +29,7 @@ from commands.polls.views.email_votes import (
     make_answer_buttons,
 )
 from commands.polls.views.labels import format_choice_limit, format_non_binding_notice, format_option, make_vote_button
+from commands.polls.views.seats import format_seat_held
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
@@ -184,7 +185,9 @@ def _fit_into_form(text: str) -> tuple[str, LazyText | None]:
     )
 
 
-def render_vote_counted(poll: Poll, group: GroupProfile, choice: str, reason: str, coordinator: str) -> Reply:
+def render_vote_counted(
+    poll: Poll, group: GroupProfile, choice: str, reason: str, coordinator: str, organization: str
+) -> Reply:
     """Render the confirmation of a vote. `coordinator` is whom to tell if someone else sent it."""
     vote = format_email_choice(poll, choice)
     message = Text("{vote}, {reason}", vote=vote, reason=reason) if reason else vote
@@ -194,7 +197,7 @@ def render_vote_counted(poll: Poll, group: GroupProfile, choice: str, reason: st
     if not coordinator:
         warning = Text("If you did not send this vote, please change it.")
     button = button_for(Text("Change vote"), partial(ShowPoll, poll=poll), poll.group_id)
-    lines = join_lines(text, format_inference_warning(poll, group), change, warning)
+    lines = join_lines(text, format_seat_held(organization), format_inference_warning(poll, group), change, warning)
     return Reply.from_parts(_render_headings(Text("Vote recorded"), poll), lines, ButtonRow((button,)))
 
 
@@ -265,6 +268,14 @@ def render_vote_change_prompt(poll: Poll, choice: str, reason: str) -> Reply:
     )
     return _render_form_prompt(
         Text("Your vote was not changed"), message, Text("Change vote"), poll, text=reason, choice=choice
+    )
+
+
+def render_replacement_prompt(poll: Poll, question: LazyText, choice: str, reason: str) -> Reply:
+    """Render the request to confirm on the page a vote that would replace a colleague's."""
+    message = join_lines(Bold(poll.question), question, Text("Your vote has not been counted yet."))
+    return _render_form_prompt(
+        Text("Confirm your vote"), message, Text("Read and vote"), poll, text=reason, choice=choice
     )
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from typing import Final
 
+from bot.errors import CommandError
 from bot.frozen import frozen
 from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
@@ -36,6 +37,8 @@ class BallotPaper:
     """The facilitator who fills it in for them, if any."""
     unseen_option_seq: int | None = None
     """The audit entry of an option that was added after the paper was shown, and about which they will be asked."""
+    may_replace: bool = False
+    """Whether its voter has agreed to replace a colleague's vote."""
 
     @property
     def previous_choice(self) -> str | None:
@@ -48,8 +51,19 @@ class SharedSeat:
     """The organisation for which a vote was cast, and the colleagues whose ballots it replaced."""
 
     organization: str
-    has_colleagues: bool
+    can_be_replaced: bool
     replaced_names: tuple[str, ...]
+    must_stay: bool
+    """Whether the vote can be changed, but not withdrawn."""
+
+
+@frozen
+class Replacement:
+    """A colleague's vote, which a delegate is asked about before hers takes its place."""
+
+    organization: str
+    names: tuple[str, ...]
+    """Whose vote it is. Empty in a secret ballot, which shows nobody who took part."""
 
 
 @frozen
@@ -68,6 +82,7 @@ class ReasonSaved:
     """The caller kept their choice and gave a new reason, or removed it."""
 
     reason: str
+    seat: SharedSeat | None = None
 
 
 @frozen
@@ -92,6 +107,7 @@ class VoteEntered:
     member_name: str
     choice: str
     delivery: DeliveryEstimate
+    seat: SharedSeat | None = None
 
 
 VoteEffect = VoteCast | ReasonSaved | SecretVoteCast | VoteWithdrawn | VoteEntered
@@ -121,3 +137,12 @@ class QuestionChangedError(Exception):
         self.voter = voter
         self.edits = edits
         self.votes = votes
+
+
+class ReplacementUnconfirmedError(CommandError):
+    """A vote would replace a colleague's, and its voter has not been asked. Nothing has been stored."""
+
+    def __init__(self, question: LazyText, voter: Voter, vote: Vote) -> None:
+        super().__init__(question)
+        self.voter = voter
+        self.vote = vote

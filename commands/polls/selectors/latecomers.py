@@ -8,7 +8,7 @@ from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.objections.commands import WithdrawObjection
 from commands.polls.selectors.own_vote import find_own_voter, is_objection_a_vote
-from commands.polls.selectors.seats import is_former_delegate
+from commands.polls.selectors.seats import is_kept_from_seat
 from commands.polls.views.labels import LATE_OBJECTION_NOTICE
 from commands.polls.views.vote_controls import make_object_button
 from storage.objections import objections
@@ -28,10 +28,10 @@ def describe_late_objection(ctx: Context, poll: Poll) -> tuple[Text, Button]:
     return notice, button_for(Text("Withdraw objection"), partial(WithdrawObjection, objection=own), poll.group_id)
 
 
-def find_former_delegates_button(ctx: Context, poll: Poll) -> Button | None:
-    """Return **Object** for a former delegate without an open objection. Unlike a ballot, that would be their own."""
+def find_object_button_without_seat(ctx: Context, poll: Poll) -> Button | None:
+    """Return **Object** for a delegate without a ballot or an open objection. An objection would be their own."""
     voter = find_own_voter(ctx, poll)
     is_open = poll.state == PollStatus.OPEN and ctx.now < poll.closes_at
-    if not (is_open and is_objection_a_vote(poll) and is_former_delegate(ctx.tx, poll, voter)):
+    if not (is_open and is_objection_a_vote(poll) and is_kept_from_seat(ctx.tx, poll, voter)):
         return None
     return None if poll.id in participation.list_objected_poll_ids(ctx.tx, ctx.person_id) else make_object_button(poll)

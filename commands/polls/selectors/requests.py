@@ -11,7 +11,7 @@ from commands.polls.selectors.counts import list_awaited_groups
 from commands.polls.selectors.projections import find_projection_for_notice
 from commands.polls.selectors.reach import list_last_call_groups
 from commands.polls.selectors.records import list_awaited_confirmers
-from commands.polls.selectors.seats import is_former_delegate, is_left_to_colleagues
+from commands.polls.selectors.seats import is_kept_from_seat, is_left_to_colleagues, is_succeeded
 from commands.polls.selectors.versions import find_change_since_vote
 from storage.audit import get_participant_name
 from storage.members import people
@@ -39,8 +39,10 @@ def list_awaiting_polls(ctx: Context, on_roll: Sequence[tuple[Poll, Voter]]) -> 
             return poll.group_id in ctx.mention_group_ids
         if voter.replied_at:
             return True
+        if poll.rules.is_secret and poll.group_id in ctx.mention_group_ids and not is_succeeded(ctx.tx, poll, voter):
+            return True  # Leaving out a latecomer's mention would show everybody that their seat has voted.
         is_represented = is_left_to_colleagues(ctx.tx, poll, voter) and not is_vote_ignored(ctx, poll)
-        if is_represented or (is_former_delegate(ctx.tx, poll, voter) and not voter.entered_by_number):
+        if is_represented or (is_kept_from_seat(ctx.tx, poll, voter) and not voter.entered_by_number):
             return voter.participant_number in list_awaited_confirmers(ctx.tx, poll, assumes_agreement=True)
         if not voter.has_voted or voter.entered_by_number or voter.changed_seq or is_vote_ignored(ctx, poll):
             return True

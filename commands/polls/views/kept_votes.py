@@ -26,7 +26,7 @@ def format_kept_votes(polls: Sequence[Poll]) -> LazyText | None:
         n=len(polls),
         polls=join_with_overflow_count(names, MAX_POLLS_LISTED),
     )
-    if any(poll.rules.counts_seats for poll in polls):
+    if any(poll.follows_delegates for poll in polls):
         return join_sentences(text, Text("A delegate can do so only if no colleague remains to fill the seat."))
     return text if polls else None
 

@@ -3,9 +3,11 @@
 from collections.abc import Sequence
 from typing import Final
 
+from bot.domain.polls.delegations import Delegate, Delegation
 from bot.domain.polls.poll_rules import PollRules
 from bot.i18n import LazyText, Plural, Text, join_and
-from bot.rendering.phrases import join_with_overflow_count
+from bot.rendering.phrases import join_sentences, join_with_overflow_count
+from commands.polls.domain.votes import Replacement, SharedSeat
 from storage.polls.polls import Poll
 
 _MAX_NAMES: Final = 5
@@ -30,13 +32,36 @@ def format_unreached_seats(rules: PollRules, n: int) -> LazyText:
     return Plural("{seats} was not reached.", "{seats} were not reached.", n=n, seats=format_seat_count(rules, n))
 
 
-def format_replaced_votes(poll: Poll, names: Sequence[str]) -> LazyText | None:
+def format_replacement_question(
+    replacement: Replacement, *, is_entered: bool = False, must_stay: bool = True
+) -> LazyText:
+    """Ask a delegate whether to replace a colleague's vote. With `must_stay`, hers could not be withdrawn."""
+    organization = replacement.organization
+    return join_sentences(
+        Text(
+            "{name} has already voted for {organisation}.", name=join_and(*replacement.names), organisation=organization
+        )
+        if replacement.names
+        else Text("A colleague has already voted for {organisation}.", organisation=organization),
+        Text("If you replace that vote, you can change yours later, but you cannot withdraw it.")
+        if must_stay and not is_entered
+        else None,
+        Text("Do you want to replace it with this one?") if is_entered else Text("Do you want to replace that vote?"),
+    )
+
+
+def format_seat_held(organization: str | None) -> LazyText | None:
+    """Say on a receipt for whom a vote was cast, unless the voter has no organisation."""
+    return Text("It counts for {organisation}.", organisation=organization) if organization else None
+
+
+def format_replaced_votes(poll: Poll, seat: SharedSeat | None) -> LazyText | None:
     """Tell a voter whose ballots their vote has replaced, if any."""
-    if not names:
+    if seat is None or not seat.replaced_names:
         return None
     if poll.rules.is_secret:
         return Text("This replaces a colleague’s vote.")
-    return Text("This replaces {name}’s vote.", name=join_and(*names))
+    return Text("This replaces {name}’s vote.", name=join_and(*seat.replaced_names))
 
 
 def format_replacement_notice(organization: str, name: str | None) -> LazyText:
@@ -57,11 +82,22 @@ def format_colleagues_vote(organization: str, names: Sequence[str]) -> LazyText:
     )
 
 
-def format_former_delegate(organization: str) -> LazyText:
-    """Say why somebody who was removed or shut out, or has changed organisation, cannot vote."""
+def format_why_out(delegation: Delegation, own: Delegate) -> LazyText:
+    """Say why a latecomer or a former delegate cannot vote."""
+    present = delegation.list_present()
+    if own in present:
+        return Text(
+            "{organisation} has already voted. A delegate who came after the poll opened cannot change its vote.",
+            organisation=own.organization,
+        )
+    if not present:
+        return Text(
+            "You no longer represent {organisation}, so you cannot cast its vote in this poll.",
+            organisation=own.organization,
+        )
     return Text(
         "You no longer represent {organisation}, so its other delegates cast its vote in this poll.",
-        organisation=organization,
+        organisation=own.organization,
     )
 
 

@@ -43,15 +43,13 @@ async def test_a_colleague_replaces_the_vote_and_the_earlier_voter_is_told(world
     await ana.send('/poll "Adopt?" "in 3 days"')
 
     assert "for Benco. You or a colleague can change it" in (await ada.send("/vote P-1 yes")).text
-    replaced = await ben.send("/vote P-1 yes")
+    replaced = await ben.send_and_confirm("/vote P-1 yes")
 
     assert "This replaces ada’s vote." in replaced.text
     [notice] = replaced.list_dms("ada") + (await world.advance(minutes=10)).list_dms("ada")
     assert "ben has replaced your vote for Benco" in notice
     assert "Yes" not in notice
     assert await get_votes(world) == {"ben": "yes"}
-    await ben.send("/vote P-1 none")
-    assert await get_votes(world) == {}
     assert "intact" in (await ana.send("/audit verify")).text
 
 
@@ -79,7 +77,7 @@ async def test_a_secret_vote_replaces_a_colleagues_without_naming_anybody(world:
     await ana.send('/poll "Adopt?" "in 3 days" votes:secret')
     await ada.send("/vote P-1 yes")
 
-    replaced = await ben.send("/vote P-1 no")
+    replaced = await ben.send_and_confirm("/vote P-1 no")
 
     assert "This replaces a colleague’s vote." in replaced.text
     [notice] = replaced.list_dms("ada") + (await world.advance(minutes=10)).list_dms("ada")
@@ -99,9 +97,9 @@ async def test_an_objection_outlasts_a_colleagues_agreement_until_its_author_agr
         await ana.send(f'/consensus "{question}" "in 1 day"')
     for short_id in ("P-1", "P-2"):
         await ada.send(f'/vote {short_id} object "Too costly"')
-        await ben.send(f"/vote {short_id} agree")
+        await ben.send_and_confirm(f"/vote {short_id} agree")
         await cleo.send(f"/vote {short_id} agree")
-    await ada.send("/vote P-2 agree")
+    await ada.send_and_confirm("/vote P-2 agree")
 
     await world.advance(days=1)
 
@@ -160,7 +158,7 @@ async def test_delegates_of_a_renamed_organisation_still_replace_each_others_vot
     await cleo.send("/vote P-1 no")
     await ana.send('/member add @cleo @cy affiliation:"Cleco Group"')
 
-    await cy.send("/vote P-1 yes")
+    await cy.send_and_confirm("/vote P-1 yes")
 
     assert await get_votes(world) == {"cy": "yes"}
 
@@ -170,10 +168,10 @@ async def test_an_entered_vote_never_replaces_a_personal_one(world: World) -> No
     await ana.send("/member import Lia Rao,,,,Benco | Max Oke,,,,Benco")
     await ana.send('/poll "Adopt?" "in 3 days"')
     await ana.send('/vote P-1 no for:"Lia Rao"')
-    await ana.send('/vote P-1 no for:"Max Oke"')
+    await ana.send_and_confirm('/vote P-1 no for:"Max Oke"')
     assert await get_votes(world) == {"Max Oke": "no"}
 
-    await ada.send("/vote P-1 yes")
+    await ada.send_and_confirm("/vote P-1 yes")
     await ana.send('/vote P-1 no for:"Lia Rao"', expect="refusal")
 
     assert await get_votes(world) == {"ada": "yes"}
@@ -183,7 +181,7 @@ async def test_under_a_cap_of_two_a_third_vote_replaces_the_oldest(world: World)
     ana, ada, ben, bo, *_ = await create_forum(world, "affiliation_cap=2")
     await ana.send('/poll "Adopt?" "in 3 days"')
     for voter in (ben, ada, bo):
-        await voter.send("/vote P-1 yes")
+        await voter.send("/vote P-1 yes confirmed:yes")
         await world.advance(minutes=1)
 
     assert await count_seats(world) == 6
@@ -201,7 +199,7 @@ async def test_a_seat_is_in_one_stakeholder_group(world: World) -> None:
     await ana.send("/member add @bo issuers affiliation:Benco")
     await ana.send('/poll "Adopt?" "in 3 days"')
     await ben.send("/vote P-1 no")
-    await bo.send("/vote P-1 yes")
+    await bo.send_and_confirm("/vote P-1 yes")
 
     await world.advance(days=3)
 

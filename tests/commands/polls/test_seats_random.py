@@ -45,7 +45,7 @@ async def test_everything_counts_seats(world: World, seed: int) -> None:
         await chair.send(f'/poll "Motion {number}?" "in 1 hour"' + (" votes:secret" if is_secret else ""))
         held: dict[str, dict[str, str]] = {organization: {} for organization in delegations}
         for name, choice in history:
-            await world.get_actor(name).send(f"/vote P-{number} {choice}")
+            await world.get_actor(name).send(f"/vote P-{number} {choice} confirmed:yes")
             ballots = held[organization_of[name]]
             if ballots.get(name) != choice:
                 ballots.pop(name, None)

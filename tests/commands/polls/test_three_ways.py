@@ -28,7 +28,6 @@ CHAIR = Promise("A facilitator will determine", "will determine the outcome", is
 FINAL = Promise("Final on", "Nobody disputed it", is_decided=True)
 
 BY_VOTE = (COUNTED, SILENCE_FAILS, COUNTED, FINAL)
-ONLY_BY_VOTE = (COUNTED, ADVISORY, ADVISORY, ADVISORY)
 BY_CONSENT = (ADVISORY, SILENCE_FAILS, COUNTED, FINAL)
 BY_SILENCE = (ADVISORY, SILENCE_AGREES, SILENCE_AGREES, FINAL)
 BY_CHAIR = (ADVISORY, CHAIR, CHAIR, FINAL)
@@ -38,7 +37,7 @@ PROMISES = {
     "apache-lazy-consensus": BY_SILENCE,
     "apache-release": BY_VOTE,
     "balanced": BY_VOTE,
-    "ca-browser-forum": ONLY_BY_VOTE,
+    "ca-browser-forum": BY_VOTE,
     "consent": BY_SILENCE,
     "gac-general-agreement": BY_CONSENT,
     "gnso-council": BY_VOTE,

@@ -20,7 +20,7 @@ TEN_MEMBERS = {
 
 
 async def cast_votes_by_choice(actors: dict[str, Actor], poll: str, **voters_by_choice: str) -> None:
-    """Cast votes given as `agree="ana ben"`. Use `object_` for an objection."""
+    """Cast votes given as `agree="ana ben"`. Use `object_` for an objection. A colleague's vote is replaced."""
     for choice, names in voters_by_choice.items():
-        line = f"/poll vote {poll} " + ('object reason:"a risk"' if choice == "object_" else choice)
+        line = f"/poll vote {poll} " + ('object reason:"a risk"' if choice == "object_" else choice) + " confirmed:yes"
         await send_batch(actors["ana"].world, ((actors[name], line) for name in names.split()))

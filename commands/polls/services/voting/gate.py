@@ -1,4 +1,4 @@
-"""The gate that lets an answer count only for the words that its author saw.
+"""The gate that lets an answer count only for the words that its author saw, and replace a vote only if they agreed.
 
 The ballot box takes nothing but a `BallotPaper`, and only this module makes one. So the rule holds for every way
 of answering, including one that forgets to say which version it showed. `docs/development/answers.md` explains it.
@@ -15,10 +15,18 @@ from commands.polls.commands.voting import CastVote
 from commands.polls.domain import unseen_edits
 from commands.polls.domain.ballots import parse_choice_leniently, split_vote_and_reason
 from commands.polls.domain.options import InvalidChoiceError
-from commands.polls.domain.votes import KEEP_CURRENT_VOTE_CHOICE, BallotPaper, QuestionChangedError, Vote
+from commands.polls.domain.votes import (
+    KEEP_CURRENT_VOTE_CHOICE,
+    BallotPaper,
+    QuestionChangedError,
+    ReplacementUnconfirmedError,
+    Vote,
+)
 from commands.polls.selectors.own_vote import find_own_voter
+from commands.polls.selectors.seats import find_replacement
 from commands.polls.services.opening.time_options import replace_times_with_option_numbers
 from commands.polls.services.voting import parsing, rolls
+from commands.polls.views.seats import format_replacement_question
 from storage.polls import poll_changes
 from storage.polls.poll_changes import PollChange
 from storage.polls.polls import Poll
@@ -37,7 +45,9 @@ def issue_own_paper(ctx: Context, command: CastVote) -> BallotPaper | None:
     voter = find_own_voter(ctx, poll)
     if voter is None:
         return None
-    return BallotPaper(poll, voter, unseen_option_seq=_find_unseen_option(ctx, command, voter))
+    return BallotPaper(
+        poll, voter, unseen_option_seq=_find_unseen_option(ctx, command, voter), may_replace=command.confirmed
+    )
 
 
 def issue_entered_paper(ctx: Context, command: CastVote, voter: Voter) -> BallotPaper:
@@ -47,12 +57,28 @@ def issue_entered_paper(ctx: Context, command: CastVote, voter: Voter) -> Ballot
         QuestionChangedError: The answer may be for an earlier version.
     """
     require_seen(ctx, command, voter)
-    return BallotPaper(command.poll, voter, entered_by_number=ctx.membership.participant_number)
+    return BallotPaper(
+        command.poll, voter, entered_by_number=ctx.membership.participant_number, may_replace=command.confirmed
+    )
 
 
 def issue_objection_paper(poll: Poll, voter: Voter) -> BallotPaper:
     """Return the paper for casting or withdrawing an objection, which outlasts every edit."""
     return BallotPaper(poll, voter)
+
+
+def require_may_replace(ctx: Context, paper: BallotPaper, vote: Vote) -> None:
+    """Check that a vote replaces no colleague's, unless its voter has agreed to that.
+
+    Raises:
+        ReplacementUnconfirmedError: They have to be asked first.
+    """
+    if paper.may_replace:
+        return
+    is_entered = paper.entered_by_number is not None
+    if replacement := find_replacement(ctx.tx, paper.poll, paper.voter, is_entered=is_entered):
+        question = format_replacement_question(replacement, is_entered=is_entered, must_stay=vote.choice != OBJECT)
+        raise ReplacementUnconfirmedError(question, paper.voter, vote)
 
 
 def require_seen(ctx: Context, command: CastVote, voter: Voter | None) -> None:

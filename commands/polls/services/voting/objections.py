@@ -6,7 +6,7 @@ from commands.common.context import Context
 from commands.polls.domain.ballots import list_choices
 from commands.polls.domain.votes import Vote
 from commands.polls.selectors.own_vote import find_own_voter
-from commands.polls.selectors.seats import find_delegation
+from commands.polls.selectors.seats import find_seat
 from commands.polls.services.voting.ballot_box import remove_vote, store_vote
 from commands.polls.services.voting.gate import issue_objection_paper
 from commands.polls.views import labels
@@ -26,14 +26,16 @@ def remove_caller_vote(ctx: Context, poll: Poll) -> None:
 def cast_objection_vote(ctx: Context, poll: Poll, reason: str) -> None:
     """Store the caller's vote as "object", without emitting `VoteChanged`.
 
+    A colleague's vote stays, because the caller was not asked about it. The objection blocks all the same.
+
     Args:
         ctx: The objector's context.
         poll: An open poll. The caller must be on the roll.
     """
     voter = find_own_voter(ctx, poll)
     assert voter is not None, "only eligible voters can object"
-    delegation = find_delegation(ctx.tx, poll, voter)
-    if delegation is None or delegation.can_cast:
+    seat = find_seat(ctx.tx, poll, voter)
+    if seat is None or (seat.delegation.can_cast(seat.own) and not seat.delegation.is_taken_for(seat.own)):
         store_vote(ctx, issue_objection_paper(poll, voter), Vote(OBJECT, reason))
 
 

@@ -422,7 +422,7 @@ class AttackHistory:
     async def vote(self, choice: str) -> None:
         """Cast the same ballot for all six members in their poll."""
         for name in MEMBERS:
-            await self.send(name, f'/vote {self.target} "{choice}"')
+            await self.send(name, f'/vote {self.target} "{choice}" confirmed:yes')
 
     async def await_result(self) -> None:
         """Advance until the members' poll closes."""

@@ -80,7 +80,7 @@ async def cast_votes(number: int, final_votes: Sequence[tuple[Delegation, str]],
     """Let a random delegate cast each vote, in random order. Some replace an earlier vote of their organisation."""
     earlier = [(delegation, random.choice(CHOICES)) for delegation, _ in final_votes if random.random() < 0.1]
     for delegation, choice in (*earlier, *random.sample(final_votes, len(final_votes))):
-        await run(random.choice(delegation), f"/vote P-{number} {choice}")
+        await run(random.choice(delegation), f"/vote P-{number} {choice} confirmed:yes")
 
 
 async def read_outcomes(world: World, count: int) -> list[str]:

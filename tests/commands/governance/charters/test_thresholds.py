@@ -63,7 +63,7 @@ async def test_one_organization_has_one_vote(world: World) -> None:
         await actors["ana"].send(f'/poll open "Adopt {number}?"')
         for name in order.split():
             choice = "no" if name == "cora" else "yes"
-            await actors[name].send(f"/poll vote P-{number} {choice}")
+            await actors[name].send(f"/poll vote P-{number} {choice} confirmed:yes")
         await cast_votes_by_choice(actors, f"P-{number}", yes="ana", no="cid")
     await world.advance(days=10)
     passed, lost = [collapse_spaces((await actors["ana"].send(f"/poll show P-{number}")).text) for number in (1, 2)]
