@@ -11,7 +11,7 @@ from bot.framework.permissions import list_allowed_actions
 from bot.framework.resources import Mutation, Query, make_action
 from bot.i18n import LazyText, Text, verbatim_text
 from bot.rendering.formatter import format_plain_text
-from bot.rendering.phrases import format_text_or_erased_placeholder
+from bot.rendering.phrases import format_text_or_erased_placeholder, join_sentences
 from commands.common.context import Context
 from commands.optional.meetings import commands, permissions, schemas
 from commands.optional.meetings.domain.minutes_document import PART_HEADINGS, Section, SectionKind
@@ -180,6 +180,7 @@ def _describe_adjourned(ctx: Context, meeting: Meeting) -> dict[str, object]:
         sections=_make_draft_sections(ctx, meeting, sections)
         if has_part_buttons
         else [_make_section(ctx, section) for section in sections],
+        footer=join_sentences(document.closing if document.sections else None, view.format_footer()),
         since_approval=_make_section(ctx, view.later_section) if view.later_section else None,
         text=format_plain_text(view.format_full_text(), locale),
         is_exact_copy=bool(view.approved and view.approved.exact_text),

@@ -123,6 +123,8 @@ def iter_quoted_ids(arg: TextArg, *, is_in_badge: bool = False) -> Iterator[str]
         case Text() | Plural() | TextList():
             for part in arg.items if isinstance(arg, TextList) else arg.args.values():
                 yield from iter_quoted_ids(part, is_in_badge=is_in_badge)
+        case _:
+            pass
 
 
 def join_paragraphs(paragraphs: Sequence[LazyText]) -> LazyText:

@@ -119,6 +119,7 @@ async def test_later_fate_of_a_decision_is_shown_beside_the_text(world: World) -
     await ana.send("/decision supersede D-1 by:D-2")
 
     assert (
-        "Since the approval\nTue 15 Dec · Rent the hall · Superseded by D-2." in (await ana.send("/minutes M-1")).text
+        "Since the approval\nTuesday 15 December 2026 · Rent the hall · Superseded by D-2."
+        in (await ana.send("/minutes M-1")).text
     )
     assert await is_as_hashed(world, ana)
