@@ -39,7 +39,8 @@ def list_due_at(session: Session, group_id: int, starts_at: datetime) -> list[tu
 def find_meeting_of(session: Session, item: ActionItem) -> Meeting | None:
     """Return the meeting to whose minutes an action item was added, or else the one that its creator was attending."""
     entries = col(AuditEntry.group_id) == item.group_id
-    added_seq = session.exec(select(func.min(AuditEntry.seq)).where(entries, AuditEntry.subject == item.short_id)).one()
+    about = select(AuditEntry.seq).where(entries, AuditEntry.subject == item.short_id)
+    added_seq = session.exec(about.order_by(col(AuditEntry.seq)).limit(1)).first()
     if added_seq is None:
         return None
     held = select(Meeting).where(Meeting.group_id == item.group_id, Meeting.state != MeetingStatus.CANCELLED)

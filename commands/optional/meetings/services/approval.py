@@ -71,7 +71,8 @@ def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
     """Render minutes that an older release has approved, and keep each text that still matches its logged hash."""
     tx = ctx.tx
     stored = approved_minutes.find_minutes(tx, meeting.id)
-    if stored is None or tx.get(MinutesCopy, (meeting.id, False)) or tx.get(MinutesCopy, (meeting.id, True)):
+    copies = [tx.get(MinutesCopy, (meeting.id, is_public)) for is_public in (False, True)]
+    if stored is None or any(copies):
         return
     texts = {
         is_public: _format_exact_text(tx, meeting, read_document(tx, meeting, text))
