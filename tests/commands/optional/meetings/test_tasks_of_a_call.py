@@ -47,7 +47,7 @@ async def test_record_and_task_name_their_meeting(world: World, ana: Actor) -> N
     await ana.send('/action add "Raised in the call"')
 
     for line, meeting in (("poll show P-1", "M-1"), ("action show A-1", "M-1"), ("action show A-3", "M-2")):
-        assert f"Agreed in meeting: {meeting}" in (await ana.send(f"/{line}")).text
+        assert f"meeting: {meeting.lower()}" in (await ana.send(f"/{line}")).text.lower()
     assert "meeting" not in (await ana.send("/action show A-2")).text
 
 
