@@ -83,6 +83,8 @@ class MemberSync[T: Transaction]:
                         needs_start = False
                     if is_active():
                         await self.process_due_requests()
+                    else:  # An instance that does not sync still answers people, and must notice their return.
+                        self._recently_verified.clear()
                 except UnavailableError:
                     pass  # The database is unavailable, which has been logged already.
                 except Exception:  # A bug must not stop the sync permanently.

@@ -165,3 +165,16 @@ async def test_losing_the_role_and_its_channel_leaves_the_recall(driver: Platfor
     await driver.run_command("ben", "member recall who:ana")
 
     assert re.search("You voted|recorded", await driver.run_command("eve", "vote P-1 yes", private=True))
+
+
+@pytest.mark.parametrize(("loss", "days"), [("lost the channel", 1), ("left the server", 31), ("lost the role", 31)])
+async def test_access_that_returns_is_noticed_in_a_direct_message(
+    discord_driver: PlatformDriver, loss: str, days: int
+) -> None:
+    """After 30 days, a membership that depended on a role has ended."""
+    assert isinstance(discord_driver, DiscordPlatformDriver)
+    await shut_out_eve(discord_driver, loss)
+    await discord_driver.advance(days=days)
+    discord_driver.discord_bot.server.channels.clear()
+    discord_driver.set_account("eve", in_channel=True, has_role=True)
+    assert SECRET in await discord_driver.run_command("eve", "action list group:Tea", private=True)
