@@ -2,7 +2,7 @@
 
 import math
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from functools import partial
 
@@ -15,7 +15,7 @@ from bot.framework.context import MessageContext
 from bot.framework.inbox import UNNAMED_ITEM_LINE, InboxItem, Privacy, Rank
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, ShortDateTime, Text, TextArg, TimeStyle, join_and, map_text_args, to_text
-from bot.rendering.phrases import join_lines
+from bot.rendering.phrases import join_lines, split_lines
 from bot.rendering.reply_json import serialize_text
 from commands.common.delivery import mentions
 from commands.common.delivery.pending import collect_pending_inbox_items
@@ -40,6 +40,8 @@ class _Row:
     """A digest comes first. Labels come last, because their place must not tell what they stand for."""
     greeting: LazyText | None = None
     """What precedes the names and the text in a welcome."""
+    title: LazyText | None = None
+    """The first line of the text, if the others are news that may differ from one person to the next."""
 
 
 def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -73,10 +75,8 @@ def render_mention_post(context: MessageContext[UnitOfWork]) -> MessageContent |
     if not accounts:
         return None
     # Rows and accounts are sorted, because the order in which they were planned can depend on who has voted.
-    sections: dict[tuple[AccountRef, ...], list[_Row]] = defaultdict(list)
-    for row in sorted(accounts, key=lambda row: (row.sort_key, serialize_text(row.text))):
-        sections[tuple(sorted(accounts[row]))].append(row)
-    blocks = to_blocks([(_render_section(rows, names) for names, rows in sections.items()), Divider()])
+    ordered = sorted(accounts, key=lambda row: (row.sort_key, serialize_text(row.text)))
+    blocks = to_blocks([_render_rows({row: tuple(sorted(accounts[row])) for row in ordered}), Divider()])
     # Discord alerts with this text alone, so it must name every item. It appends the names that are missing.
     lines = [block.text for block in blocks if isinstance(block, Paragraph)]
     first = next(iter(accounts))
@@ -108,7 +108,7 @@ def _make_row(tx: UnitOfWork, entry: Notification, item: InboxItem) -> _Row:
     if item.policy.rank is Rank.WELCOME and item.news:
         return _Row(item.news, button, (-math.inf, 0), greeting=item.title)
     text = map_text_args(join_lines(Bold(item.title), item.summary), partial(_shorten_deadline, item))
-    return _Row(text, button, item.sort_key)
+    return _Row(text, button, item.sort_key, title=item.title if item.summary else None)
 
 
 def _shorten_deadline(item: InboxItem, arg: TextArg) -> TextArg:
@@ -118,8 +118,44 @@ def _shorten_deadline(item: InboxItem, arg: TextArg) -> TextArg:
     return arg
 
 
+def _render_rows(accounts: Mapping[_Row, tuple[AccountRef, ...]]) -> Iterator[Part]:
+    """Render each item once. Where people have different news, the names come first, so that each finds their own."""
+    by_title: dict[LazyText | None, list[_Row]] = defaultdict(list)
+    for row in accounts:
+        by_title[row.title].append(row)
+    shared = {title: rows for title, rows in by_title.items() if title and len({accounts[row] for row in rows}) > 1}
+    sections: dict[tuple[AccountRef, ...], list[_Row]] = defaultdict(list)
+    for row in accounts:
+        if row.title not in shared:
+            sections[accounts[row]].append(row)
+    for rows in shared.values():
+        yield _render_item_with_several_news(rows, accounts)
+    is_alone = not shared and len(sections) == 1
+    for names in sorted(sections, key=bool):  # Below other people's names, a row for a role would seem to be theirs.
+        has_names = bool(names) and not sections[names][-1].greeting
+        yield Text("{label}:", label=join_and(*names)) if has_names and not is_alone else None
+        yield _render_section(sections[names], names)
+        yield to_text(join_and(*names)) if has_names and is_alone else None  # A long list would bury the news.
+
+
+def _render_item_with_several_news(
+    rows: Sequence[_Row], accounts: Mapping[_Row, Sequence[AccountRef]]
+) -> Iterator[Part]:
+    """Render an item's title, and below it each line of news once, after the names of those whom it concerns."""
+    said: list[LazyText] = []
+    for row in rows:
+        title, summary = split_lines(row.text)
+        lines = split_lines(summary)
+        lines = [line for line in lines if line not in said] or lines
+        news = join_lines(*lines)
+        line = Text("{label}: {title}", label=join_and(*accounts[row]), title=news) if accounts[row] else news
+        yield join_lines(None if said else title, line)
+        yield ButtonRow((row.button,), is_beside_text=True)
+        said += lines
+
+
 def _render_section(rows: Sequence[_Row], accounts: Sequence[AccountRef]) -> Iterator[Part]:
-    """Render the rows for the same people, whose names follow in the message's whole width."""
+    """Render the rows for the same people. Only a welcome names them itself."""
     for row in rows:
         if row.greeting and accounts:
             yield Text(
@@ -128,5 +164,3 @@ def _render_section(rows: Sequence[_Row], accounts: Sequence[AccountRef]) -> Ite
         else:
             yield join_lines(Bold(row.greeting) if row.greeting else None, row.text)
         yield ButtonRow((row.button,), is_beside_text=True)
-    if accounts and not rows[-1].greeting:
-        yield to_text(join_and(*accounts))
