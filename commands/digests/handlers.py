@@ -16,7 +16,7 @@ from bot.i18n import LazyText, Text
 from bot.parse.series import add_breaks, parse_breaks, remove_breaks
 from bot.rendering.button_limit import fit_buttons
 from commands.common.context import Context
-from commands.digests import services, views
+from commands.digests import forms, services, views
 from commands.digests.commands import (
     DigestAudience,
     PauseDigest,
@@ -38,6 +38,7 @@ router = CommandRouter()
 
 def _customize_schedule_form(ctx: Context, arguments: Mapping[str, Any], form: Form) -> Form:
     series = services.find_series(ctx, ScheduleAudience(arguments.get("to", DigestAudience.COORDINATORS)))
+    form = forms.show_schedules(ctx, arguments, form)
     return name_kept_time(form, series, ctx.group.timezone) if series else form
 
 
@@ -51,7 +52,7 @@ def schedule_digest(ctx: Context, command: ScheduleDigest) -> Reply:
     return _change_series(ctx, audience, series)
 
 
-@router.command(restores_rows=True)
+@router.command(restores_rows=True, customize_form=forms.show_schedules)
 def pause_digest(ctx: Context, command: PauseDigest) -> Reply:
     """Add breaks to a digest. The first issue after a break covers it."""
     audience = ScheduleAudience(command.to)
@@ -91,7 +92,12 @@ def _change_series(
     buttons = [UNDO_BUTTON]
     if series is not None:
         buttons += views.make_break_buttons(ctx.group, DigestAudience(audience), series, ctx.now)
-    return _confirm_schedule(ctx, schedule, change).followed_by(ButtonRow(buttons))
+    reply = _confirm_schedule(ctx, schedule, change)
+    for other in forms.list_audiences(ctx):  # The group has two digests, and people expect to have changed both.
+        if other != audience and (kept := services.find_series(ctx, ScheduleAudience(other))):
+            reply = reply.followed_by(views.render_other_schedule(other, kept, ctx.group, ctx.now))
+            buttons.append(views.make_other_schedule_button(other, ctx.group.id))
+    return reply.followed_by(ButtonRow(buttons))
 
 
 def _confirm_schedule(ctx: Context, schedule: DigestSchedule, change: LazyText | None = None) -> Reply:

@@ -266,7 +266,7 @@ async def test_coordinator_can_reschedule_or_disable_the_digest(world: World) ->
     await open_weekly_poll(ana, "Tea?", "in 60 days")
     response = await ana.send('/digest schedule "every thursday 9:00"')
     assert response.text.splitlines() == [
-        "Schedule saved for everyone. Your next digest is due Thu 3 Dec, 09:00.",
+        "Schedule saved for coordinators and subscribers. Your next digest is due Thu 3 Dec, 09:00.",
         "[1] Undo  [2] Pause digest",
     ]
     assert len(list_digests(await world.advance(days=2))) == 1
