@@ -1,7 +1,6 @@
 """Rendering of forms as Discord modals, and parsing of submitted values."""
 
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 from functools import partial
 from typing import Any, Final
 
@@ -44,6 +43,7 @@ _MENTION_FORMATS: Final = {
 }
 
 _DATE_HINT: Final = Text("For example, “friday 15:00” or “in 3 days”.")
+_PICKER_LIMIT_HINT: Final = Text("Choose up to {n}. For more, mention them in the typed command.", n=MAX_CHOICES)
 
 
 def render_modal(form: Form, command_mentions: CommandMentions = NO_COMMAND_MENTIONS) -> ui.Modal:
@@ -54,30 +54,34 @@ def render_modal(form: Form, command_mentions: CommandMentions = NO_COMMAND_MENT
     needs_note = form.typed_text or (form.is_note_required and not form.parts)  # A preview would show the note.
     if len(visible_fields) == MAX_MODAL_FIELDS and (needs_note or _list_intro_errors(form, visible_fields)):
         visible_fields = _make_room_for_intro(visible_fields)
-    text = _format_intro(form, visible_fields, command_mentions) if len(visible_fields) < MAX_MODAL_FIELDS else ""
-    if form.public_notice is not None and not text:
-        visible_fields = _use_as_hint(visible_fields, form.public_notice)
+    title = _format_line(form.subtitle or form.title, form.locale)
+    lead = form.subtitle if len(title) > MAX_MODAL_TITLE_LENGTH else None
+    has_intro = len(visible_fields) < MAX_MODAL_FIELDS
+    text = _format_intro(form, lead, visible_fields, command_mentions) if has_intro else ""
+    notices = {} if has_intro else _place_notices(form, lead, visible_fields)
+    if lead is not None and (has_intro or lead in notices.values()):
+        title = _format_line(form.title, form.locale)
     labels = disambiguate_labels([field.label for field in visible_fields], partial(_format_label, locale=form.locale))
-    discord_modal = ui.Modal(
-        title=truncate_text(_format_line(form.subtitle or form.title, form.locale), MAX_MODAL_TITLE_LENGTH),
-        custom_id=custom_id,
-    )
+    discord_modal = ui.Modal(title=truncate_text(title, MAX_MODAL_TITLE_LENGTH), custom_id=custom_id)
     if text:
         discord_modal.add_item(ui.TextDisplay(text))
     for field, label in zip(visible_fields, labels, strict=True):
-        discord_modal.add_item(_render_field(field, label, form.locale))
+        discord_modal.add_item(_render_field(field, label, notices.get(field.name), form.locale))
     discord_modal.stop()  # Otherwise discord.py would keep the modal in memory and wait for its submission.
     return discord_modal
 
 
-def _format_intro(form: Form, visible_fields: Sequence[FormField], command_mentions: CommandMentions) -> str:
-    """Format the text above the fields: notes on omitted fields, and errors not shown in full at a field."""
+def _format_intro(
+    form: Form, lead: LazyText | None, visible_fields: Sequence[FormField], command_mentions: CommandMentions
+) -> str:
+    """Format the text above the fields: a subtitle that is too long for a title, notes, and errors without room."""
     markup = DiscordMarkup(command_mentions)
 
     def format_markdown(text: LazyText) -> str:
         return " ".join(format_text(text, form.locale, markup).split())
 
-    lines = [
+    lines = [format_markdown(lead)] if lead is not None else []
+    lines += [
         format_markdown(long_fields.format_kept_notice(field))
         for field in form.fields
         if field not in visible_fields and field.value
@@ -89,10 +93,22 @@ def _format_intro(form: Form, visible_fields: Sequence[FormField], command_menti
     return truncate_text("\n".join(lines), MAX_TOTAL_COMPONENT_TEXT_LENGTH)
 
 
-def _use_as_hint(fields: Sequence[FormField], notice: LazyText) -> Sequence[FormField]:
-    """Show a notice for which no component is left at the first field, preferably one without an error or a hint."""
-    chosen = min(fields, key=lambda field: (field.error is not None, field.hint is not None))
-    return [replace(field, hint=notice) if field is chosen else field for field in fields]
+def _place_notices(form: Form, lead: LazyText | None, fields: Sequence[FormField]) -> dict[str, LazyText]:
+    """Give each text for which no component is left the place of a field's hint, and return them by field name.
+
+    A text input then shows its hint while it is empty. A text that would be cut is left out, unless it warns that
+    something becomes public.
+    """
+    free = [field for field in fields if field.error is None]
+    notices = {}
+    for text in filter(None, (form.public_notice, lead, form.note)):
+        if free and (
+            text is form.public_notice or len(_format_line(text, form.locale)) <= MAX_FIELD_DESCRIPTION_LENGTH
+        ):
+            chosen = free[0] if text is lead else min(free, key=lambda field: field.hint is not None)
+            notices[chosen.name] = text
+            free.remove(chosen)
+    return notices
 
 
 def _list_intro_errors(form: Form, visible_fields: Sequence[FormField]) -> list[LazyText]:
@@ -129,16 +145,20 @@ def _format_label(text: LazyText, locale: UserLocale) -> str:
     return truncate_text(capitalize_first(label), MAX_FIELD_LABEL_LENGTH)
 
 
-def _render_field(field: FormField, label: str, locale: UserLocale) -> ui.Label[Any]:
+def _render_field(field: FormField, label: str, notice: LazyText | None, locale: UserLocale) -> ui.Label[Any]:
     field = long_fields.fit_to_input(field, MAX_TEXT_INPUT_LENGTH)
-    hint = (
-        field.error
-        or field.hint
-        or field.preface
-        or (_DATE_HINT if field.field_type in (FieldType.DATETIME, FieldType.DAY) else None)
-    )
-    description = truncate_text(_format_line(hint, locale), MAX_FIELD_DESCRIPTION_LENGTH) if hint else None
-    return ui.Label(text=label, description=description, component=_render_input(field, locale))
+    is_date = field.field_type in (FieldType.DATETIME, FieldType.DAY)
+    hint = field.hint or field.preface or (_DATE_HINT if is_date else None)
+
+    def format_short(text: LazyText | None) -> str | None:
+        return truncate_text(_format_line(text, locale), MAX_FIELD_DESCRIPTION_LENGTH) if text else None
+
+    component = _render_input(field, locale)
+    if notice and isinstance(component, ui.TextInput):
+        component.placeholder = format_short(hint)
+    elif isinstance(component, ui.UserSelect) and component.max_values > 1:
+        component.placeholder = format_short(_PICKER_LIMIT_HINT)
+    return ui.Label(text=label, description=format_short(field.error or notice or hint), component=component)
 
 
 def _render_input(field: FormField, locale: UserLocale) -> ui.Item[Any]:
@@ -180,7 +200,7 @@ def _render_input(field: FormField, locale: UserLocale) -> ui.Item[Any]:
             return ui.CheckboxGroup(
                 **select_kwargs, options=make_options(discord.CheckboxGroupOption), max_values=len(choices)
             )
-        case FieldType.PERSON | FieldType.PEOPLE if user_ids or not field.value:
+        case FieldType.PERSON | FieldType.PEOPLE if (user_ids or not field.value) and len(user_ids) <= MAX_CHOICES:
             limit = MAX_CHOICES if field.field_type is FieldType.PEOPLE else 1
             return ui.UserSelect(
                 **select_kwargs,

@@ -110,5 +110,4 @@ def render_preview(form: Form, command_mentions: CommandMentions) -> ui.LayoutVi
 def _list_values(form: Form) -> Iterator[Paragraph]:
     for field in form.fields:
         if field.value and field.name not in ("question", "text"):
-            label = next((choice.label for choice in field.choices if choice.value == field.value), field.value)
-            yield Paragraph(with_label(Text("{label}:", label=field.label), label))
+            yield Paragraph(with_label(Text("{label}:", label=field.label), field.describe_value()))

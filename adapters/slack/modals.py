@@ -134,6 +134,7 @@ def render_form_modal(form: Form, origin: ModalOrigin, *, users_as_text: bool = 
             replace(field, field_type=FieldType.TEXT) if users_as_text and field.accounts else field,
             locale,
             is_redrawn=form.is_full,
+            has_returned=bool(form.field_errors) and not form.is_full,
         )
     blocks += render_blocks([Footnote(text) for text in (form.note, form.public_notice) if text is not None], locale)
     blocks += _render_form_footer(form, can_expand=len(fields) < len(form.fields))
@@ -264,7 +265,7 @@ def render_placeholder_modal(response: Response, origin: ModalOrigin, external_i
 # Inputs
 
 
-def _render_input(field: FormField, locale: UserLocale, *, is_redrawn: bool) -> list[Json]:
+def _render_input(field: FormField, locale: UserLocale, *, is_redrawn: bool, has_returned: bool) -> list[Json]:
     if long_fields.is_kept_without_input(field, limits.MAX_INPUT_LENGTH):
         return list(split_into_section_blocks(format_mrkdwn(long_fields.format_kept_notice(field), locale)))
     field = long_fields.fit_to_input(field, limits.MAX_INPUT_LENGTH)
@@ -283,7 +284,7 @@ def _render_input(field: FormField, locale: UserLocale, *, is_redrawn: bool) -> 
             block["element"]["action_id"] = f"{INPUT_ACTION_ID}:{values.index(DEFAULT_CHOICE_KEYWORD)}"
     if is_redrawn and field.field_type is FieldType.DATETIME and field.initial_datetime is None:
         block["element"]["action_id"] = _EMPTY_PICKER_ACTION_ID
-    if field.error is not None:  # After a conflict, the value is not the one that was entered.
+    if has_returned or field.error is not None:  # After a conflict, a value may not be the one that was entered.
         block["element"]["action_id"] = f"{INPUT_ACTION_ID}:{crc32(field.value.encode())}"
     if field.hint is not None:
         block["hint"] = render_plain_text_object(field.hint, locale, limits.MAX_INPUT_LABEL_LENGTH)

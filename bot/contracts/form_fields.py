@@ -1,14 +1,19 @@
 """The fields of a form, and how their values become arguments."""
 
+import re
 from collections.abc import Callable, Mapping
 from datetime import datetime
 from enum import StrEnum
+from typing import Final
 
 from bot.addresses import AccountRef
 from bot.contracts.arguments import join_list, split_list
 from bot.contracts.form_previews import StakeholderLabel
 from bot.frozen import frozen
-from bot.i18n import LazyText
+from bot.i18n import LazyText, ShortDateTime, ShortDay, TextArg, join_and
+
+ISO_SEPARATOR: Final = re.compile(r"(?<=^\d{4}-\d\d-\d\d)T")
+"""The letter between the day and the time that a browser submits."""
 
 
 @frozen
@@ -116,6 +121,18 @@ class FormField:
     def is_left_empty(self) -> bool:
         """In a form that was submitted, whether its user has failed to fill it in."""
         return self.required and not (self.value or self.is_follow_up)
+
+    def describe_value(self) -> TextArg:
+        """Return the value as its control shows it: a date on the reader's clock, or the labels of its choices."""
+        if self.initial_datetime is not None:
+            return (ShortDay if self.field_type is FieldType.DAY else ShortDateTime)(self.initial_datetime)
+        labels = {choice.value: choice.label for choice in self.choices}
+        if self.value in labels:
+            return labels[self.value]
+        values = split_list(self.value)
+        if values and labels.keys() >= set(values):
+            return join_and(*(labels[value] for value in values))
+        return ISO_SEPARATOR.sub(" ", self.value)
 
 
 def list_param_names_of_field(field: str) -> tuple[str, ...]:

@@ -83,6 +83,12 @@ def format_duration(duration: timedelta) -> LazyText:
     return Plural("{n} day", "{n} days", n=hours // 24)
 
 
+def format_as_typed(value: Any) -> str:
+    """Format a charter setting as people type it. The stored form, which is hashed, has "1 hours"."""
+    parts = serialize_charter_value(value)
+    return re.sub(r"\b(1 (?:hour|day))s\b", r"\1", ", ".join(parts) if isinstance(parts, list) else str(parts))
+
+
 def serialize_charter_value(value: Any) -> str | int | list[str]:
     """Convert the value of a charter setting to the form that its parser accepts.
 

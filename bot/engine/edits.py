@@ -4,16 +4,16 @@ from collections.abc import Collection, Mapping
 from dataclasses import MISSING, replace
 from typing import Final
 
-from bot.contracts.form_fields import fields_to_arguments
+from bot.contracts.form_fields import fields_to_arguments, list_param_names_of_field
 from bot.contracts.interactions import Form
 from bot.engine.forms import generate_form
 from bot.errors import FieldError, FormRequired, NothingChanged
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
-from bot.framework.params import BoolParam, ListParam, LongTextParam, TextParam
+from bot.framework.params import BoolParam
 from bot.framework.shown_values import ShownValues
-from bot.framework.signature import GROUP_PARAM, SHOWN_ARGUMENT, CommandSignature, Param
-from bot.i18n import LazyText, Text
+from bot.framework.signature import GROUP_PARAM, SHOWN_ARGUMENT, SKIP_CONFIRMATION_PARAM, CommandSignature, Param
+from bot.i18n import Text
 from bot.parse.parser import PreparedCommand, prepare_command
 from bot.parse.resolver import validate_arguments
 from bot.parse.values import convert_arguments, is_clearing
@@ -62,12 +62,15 @@ def reduce_to_changes[T: Transaction](
     ]
     if conflicts and not _has_outdated_precondition(signature, arguments, form):
         stale = [param for param in submitted if param in unchanged and param.name in outdated]
-        raise _make_conflict_form(signature, arguments, conflicts, stale)
+        errors = _describe_conflicts(generate_form(ctx, signature, arguments, ()), conflicts)
+        raise _make_conflict_form(form, shown, stored, errors, stale)
 
-    current = fields_to_arguments({field.name: field.value for field in form.fields})
+    current = _read_values(form)
     dropped = {param.name for param in unchanged if not param.required}
     reduced = {name: value for name, value in arguments.items() if name not in dropped}
     reduced |= {param.name: current[param.name] for param in unchanged if param.required and param.name in current}
+    if not (conflicts or arguments.get(SKIP_CONFIRMATION_PARAM)):  # A review, however, is of one version.
+        reduced |= _list_preconditions(signature, form)
     given = {name: reduced.get(name, value) for name, value in ctx.request.arguments.items() if name not in dropped}
     request = replace(ctx.request, arguments=given)
     return replace(ctx, request=request), prepare_command(request, prepared.handler, reduced)
@@ -84,34 +87,47 @@ def _make_current_form[T: Transaction](
     return generate_form(ctx, signature, target, ())
 
 
+def _read_values(form: Form) -> dict[str, str]:
+    return fields_to_arguments({field.name: field.value for field in form.fields})
+
+
+def _list_preconditions(signature: CommandSignature, form: Form) -> dict[str, str]:
+    names = {param.name for param in signature.params if param.type.is_precondition}
+    return {name: value for name, value in form.hidden_values if name in names}
+
+
 def _has_outdated_precondition(signature: CommandSignature, arguments: Mapping[str, str], current: Form) -> bool:
     """Return whether the handler will refuse the form by its version, and explain the conflict in its own way."""
-    preconditions = {param.name for param in signature.params if param.type.is_precondition}
-    return any(arguments.get(name, value) != value for name, value in current.hidden_values if name in preconditions)
+    return any(arguments.get(name, value) != value for name, value in _list_preconditions(signature, current).items())
+
+
+def _describe_conflicts(submitted: Form, conflicts: Collection[Param]) -> tuple[FieldError, ...]:
+    """Name each field that both editors have changed, and quote what the user had entered in it."""
+    fields = {name: field for field in submitted.fields for name in list_param_names_of_field(field.name)}
+    errors = []
+    for param in conflicts:
+        field = fields.get(param.name)
+        label = field.label if field else param.type.label or param.name
+        quote = Text("You wrote: “{text}”", text=field.describe_value()) if field and field.value else None
+        errors.append(
+            FieldError(param.name, Text("{name}: {error}", name=label, error=join_sentences(_CONFLICT, quote)))
+        )
+    return tuple(errors)
 
 
 def _make_conflict_form(
-    signature: CommandSignature, arguments: Mapping[str, str], conflicts: Collection[Param], stale: Collection[Param]
+    current: Form, shown: ShownValues, stored: ShownValues, errors: tuple[FieldError, ...], stale: Collection[Param]
 ) -> FormRequired:
-    """Ask again with the user's other changes. The form's hook fills the emptied fields with the stored values.
+    """Ask again with the user's other changes, and with the stored values in all other fields.
 
-    `stale` are the fields that only someone else has changed. Slack redraws a field only if it has an error, which a
-    shared field of checkboxes cannot have. So those keep their first values, and still count as untouched.
+    `stale` are the fields that only someone else has changed. The form's hook fills the emptied fields. It would skip
+    a field that several checkboxes share, so a checkbox is given its value here.
     """
-    errors = (
-        *(FieldError(param.name, _describe_conflict(param, arguments[param.name])) for param in conflicts),
-        *(FieldError(param.name, _CONFLICT) for param in stale if not isinstance(param.type, BoolParam)),
-    )
-    emptied = {error.field: "" for error in errors}
-    shown = ShownValues.from_arguments(arguments).omit(emptied)
-    return FormRequired(signature.path, {**emptied, SHOWN_ARGUMENT: shown.format_argument()}, errors)
-
-
-def _describe_conflict(param: Param, text: str) -> LazyText:
-    is_text = isinstance(param.type, TextParam | LongTextParam | ListParam)
-    if not (is_text and text) or is_clearing(text, param.type):
-        return _CONFLICT
-    return join_sentences(_CONFLICT, Text("You wrote: “{text}”", text=text))
+    values = _read_values(current)
+    ticks = {param.name: values[param.name] for param in stale if isinstance(param.type, BoolParam)}
+    renewed = dict.fromkeys((*(error.field for error in errors), *(param.name for param in stale)), "") | ticks
+    shown = shown.omit(renewed) | stored.omit(stored.names - ticks.keys())
+    return FormRequired(current.path, {**renewed, SHOWN_ARGUMENT: shown.format_argument()}, errors)
 
 
 def require_edit_values[T: Transaction](ctx: CommandContext[T], signature: CommandSignature, command: Command) -> None:

@@ -44,8 +44,10 @@ async def build_reply[T: Transaction](
     if isinstance(result, CommandError):
         return await _explain_error(db, prepared, result)
     if isinstance(result, FormRequired):
-        own_arguments = prepared.raw_arguments if result.path == prepared.signature.path else {}
-        form_request = replace(request, line="", path=result.path, arguments={**own_arguments, **result.arguments})
+        is_own = result.path == prepared.signature.path
+        arguments = {**(prepared.raw_arguments if is_own else {}), **result.arguments}
+        fixed_names = request.fixed_names if is_own else frozenset()
+        form_request = replace(request, line="", path=result.path, arguments=arguments, fixed_names=fixed_names)
         return await reply_with_form(db, form_request, result.errors)
     reply, messages = result
     if not messages or not isinstance(request.actor, AccountRef):

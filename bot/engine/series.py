@@ -99,6 +99,12 @@ def _state_parts(occurrence: Occurrence, parts: Sequence[PartReach]) -> LazyText
     return join_sentences(*lines)
 
 
+def _state_fixed_part(name: LazyText, reach: Reach) -> Text:
+    if reach is Reach.ALL_LATER:
+        return Text("Whichever you choose, “{part}” changes for this and all later ones.", part=name)
+    return Text("Whichever you choose, “{part}” changes only for this one.", part=name)
+
+
 def _ask[T: Transaction](
     ctx: CommandContext[T], prepared: PreparedCommand[T], target: _Target, fixed: Sequence[PartReach]
 ) -> Reply:
@@ -116,13 +122,13 @@ def _ask[T: Transaction](
     question = Text("{title} repeats. Which dates do you want to change?", title=title)
     if command.confirm.ends_entity:
         question = Text("{title} repeats. Which dates do you want to cancel?", title=title)
-    note = Text("In either case: {parts}", parts=_state_parts(target.occurrence, fixed)) if fixed else None
+    notes = [_state_fixed_part(*part) for part in fixed]
     buttons = [
         make_continue_button(answer.label, key, ((REACH_PARAM_NAME, answer.value),))
         for answer in _list_answers(target.occurrence)
     ]
     row = ButtonRow((*buttons, make_cancel_button(command.confirm.cancel_label)))
-    return Reply((Paragraph(join_sentences(question, note)), row), ErrorCode.INCOMPLETE)
+    return Reply((Paragraph(join_sentences(question, *notes)), row), ErrorCode.INCOMPLETE)
 
 
 def _list_answers(occurrence: Occurrence) -> tuple[Suggestion, ...]:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urlencode
 
+from adapters.slack.modals import LOADING_MODAL_CALLBACK_ID
 from bot.contracts.arguments import format_command_line
 from bot.framework.payloads import encode_payload
 from bot.framework.signature import OPEN_FORM_FLAG
@@ -106,6 +107,24 @@ class SlackForms:
             return self._read(await ana.open_modal(format_command_line(path, target)[1:]))
         return await self.press(path, {})
 
+    async def type(self, line: str) -> Screen:
+        """Send a line that may be answered with a reply or with a form."""
+        ana = self.get_user("ana")
+        slack = self.rig.slack
+        payload = ana.make_command_payload(line)
+        request = slack.get_request_id(payload)
+
+        def list_screens() -> list[Screen]:
+            views = (view for view in slack.views.values() if view["callback_id"] != LOADING_MODAL_CALLBACK_ID)
+            replies = (message for message in ana.list_private_messages() if message.request_id == request)
+            return [
+                *(self._read(view) for view in views if view["request"] == request),
+                *(Screen(reply.block_text, {}, reply) for reply in replies),
+            ]
+
+        await ana.send_payload("slash_commands", payload)
+        return (await slack.wait_until(list_screens, line))[0]
+
     async def press(self, path: str, values: Mapping[str, str]) -> Screen:
         ana = self.get_user("ana")
         payload = encode_payload(path, (*values.items(), (OPEN_FORM_FLAG, "yes")))
@@ -174,6 +193,9 @@ class DiscordForms:
         if target:
             return await self._read(await ana.run_line(format_command_line(path, target)[1:]))
         return await self.press(path, {})
+
+    async def type(self, line: str) -> Screen:
+        return await self._read(await self.get_user("ana").run_line(line))
 
     async def press(self, path: str, values: Mapping[str, str]) -> Screen:
         payload = encode_payload(path, (*values.items(), (OPEN_FORM_FLAG, "yes")))

@@ -3,6 +3,7 @@
 Ana opens it, the item is changed, and she submits every control.
 """
 
+import re
 import sqlite3
 from collections.abc import Mapping
 from contextlib import closing
@@ -15,6 +16,8 @@ from sqlalchemy import make_url
 from tests.adapters.form_drivers import BrowserForms, DiscordForms, FormDriver, Screen, SlackForms
 from tests.support.chat.parsing import SIGNATURES
 from tests.support.database.sqlite_pool import ACTIVE_POOLS
+from tests.support.harness import World
+from tests.support.scenarios.groups import create_group
 
 pytestmark = pytest.mark.sqlite
 
@@ -166,10 +169,8 @@ async def prepare(driver: FormDriver, *lines: str) -> None:
 
 
 async def save(driver: FormDriver, form: Screen, changes: Mapping[str, str]) -> Screen:
-    """Submit a form, for all dates of a series. A poll shows another's edit first, whichever field it concerns."""
+    """Submit a form, for all dates of a series."""
     result = await driver.submit(form, changes)
-    if "Keep editing" in result.text and not result.values:
-        result = await driver.submit(await driver.click("Keep editing", result), {})
     if "Which dates do you want to change?" in result.text:
         await driver.answer("This and all later ones", result)
     return result
@@ -219,8 +220,9 @@ async def test_conflict_shows_the_other_value_and_keeps_what_was_typed(driver: F
     later = theirs["when"][:-5] + "20:00"
 
     form = await driver.submit(form, {"when": later, "about": "Finance", "link": "Room 2"})
-    assert CONFLICT in form.text
+    assert f"Subject: {CONFLICT}" in form.text
     assert "Finance" in form.text
+    assert f"You wrote: “{later.replace('T', ' ')}”" in form.text
     assert (form.values["when"], form.values["about"]) == (theirs["when"], "Accounts")
 
     await driver.submit(form, {"when": later, "link": "Room 2"} if isinstance(driver, SlackForms) else {"when": later})
@@ -239,11 +241,41 @@ async def test_conflict_also_shows_the_other_changes(
     await driver.run("ben", f"member role Cleo {meanwhile}")
     theirs = (await driver.open("member role", {"who": "Cleo"})).values
     form = await driver.submit(form, {"until": "2027-06-30"})
-    assert CONFLICT in form.text
+    assert set(re.findall(rf"(\w+): {CONFLICT}", form.text)) == {"term"}, "only the last day of the term"
     assert (form.values["role"], form.values["office"]) == (role, office)
 
     await driver.submit(form, {"until": "2027-06-30"})
     assert (await driver.open("member role", {"who": "Cleo"})).values == {**theirs, "until": "2027-06-30"}
+
+
+async def test_conflict_shows_the_present_ticks(site: Any) -> None:
+    driver = BrowserForms(site)
+    await prepare(driver, "member role Cleo facilitator office:Editor until:2027-03-31")
+    form = await driver.open("member role", {"who": "Cleo"})
+    await driver.run("ben", "member role Cleo facilitator office:Chair vote:no")
+    theirs = (await driver.open("member role", {"who": "Cleo"})).values
+    assert theirs.items() - form.values.items() > {("office", "Chair")}
+    form = await driver.submit(form, {"office": "Scribe"})
+    assert {**form.values, "who": "Cleo"} == theirs
+    await driver.submit(form, {"office": "Scribe"})
+    assert (await driver.open("member role", {"who": "Cleo"})).values == {**theirs, "office": "Scribe"}
+
+
+async def test_new_background_is_no_conflict_and_no_new_question(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/poll "Adopt?" text:"Three pilots"')
+    await ben.send("/vote P-1 yes")
+    form = await ana.open_form("/poll edit P-1")
+    await ana.send('/poll edit P-1 text:"Two pilots" confirmed:yes')
+    await world.advance(minutes=5)
+    assert "The text was edited" in str(world.get_message("Two pilots").blocks)
+    review = await ana.submit_form(form, question="Adopt now?", text="Three pilots", expect="any")
+    assert "Publish version 3?" in review.text
+    await ana.click("Publish")
+    await world.advance(minutes=5)
+    card = (await ana.send("/poll P-1")).text
+    assert "Adopt now?" in card
+    assert "Two pilots" in card
 
 
 async def test_open_form_of_a_cancelled_reminder_says_that_it_has_ended(driver: FormDriver) -> None:

@@ -259,7 +259,7 @@ async def test_a_form_states_the_only_answer(world: World, kind: str, is_late: b
 async def test_the_question_names_what_its_answer_does_not_affect(world: World) -> None:
     ana = await start(world, "reminder")
     question = await ana.send("/reminder edit N-1 text:Summary when:thursday", expect="prompt")
-    assert f"In either case: Text: {ALL_LATER}." in question.text
+    assert "Whichever you choose, “Text” changes for this and all later ones." in question.text
     assert f"Date and time: {THIS_ONE} (Fri 4 Dec)." in (await ana.click(f"{THIS_ONE} (Fri 4 Dec)")).text
 
 

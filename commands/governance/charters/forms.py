@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.contracts.interactions import Form
-from bot.domain.charter_values import serialize_charter_value
+from bot.domain.charter_values import format_as_typed
 from bot.i18n import verbatim_text
 from bot.parse import quorum
 from commands.common.context import Context
@@ -39,7 +39,7 @@ def customize_kind_form(ctx: Context, arguments: Mapping[str, Any], form: Form) 
     values = {
         "threshold": (own.houses and policy.houses) or (own.threshold and policy.threshold),
         "quorum": own.quorum,
-        "duration": str(serialize_charter_value(duration)) if duration else "",
+        "duration": format_as_typed(duration) if duration else "",
     }
     typed = {old.name: old.raw_value for old in stored.overrides if resolve_kind_name(stored.rules, old.kind) == kind}
     return form.with_initial_values({name: typed.get(name, value) for name, value in values.items()})

@@ -117,7 +117,7 @@ def show_poll_text_for_email(ctx: Context, command: ShowPollTextForEmail) -> Rep
     poll = command.poll
     require_votable_method(poll)
     if command.hash not in ("", poll.current_text_digest):
-        raise CommandError(Text("The question has changed"))
+        raise CommandError(Text("The poll has changed"))
     is_invited = ctx.membership_or_none is not None and ctx.membership.added_by_participant_number is not None
     text = views.render_poll_text(poll, command.max_words, allow_links=not is_invited)
     return Reply.from_parts(text, Footnote(summarize_ballot_privacy(poll, ctx.group)))

@@ -287,12 +287,12 @@ def render_web_vote_required(poll: Poll, reason: LazyText) -> Reply:
 
 def render_question_changed(poll: Poll, digest: str, edit_notices: Sequence[LazyText], text: str) -> Reply:
     """Render the response to a reply about the earlier version `digest`. The sender's `text` waits on the form."""
-    headline = Text("The question has changed")
+    headline = Text("The poll has changed")
     message = join_lines(
         Bold(poll.question),
         *edit_notices,
         _NOTHING_RECORDED_NOTICE,
-        Text("Please vote on the revised question."),
+        Text("Please vote on the new wording."),
     )
     if not list_email_vote_choices(poll):
         return _render_response(headline, message, Text("Read and vote"), poll)

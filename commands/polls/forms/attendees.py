@@ -15,6 +15,7 @@ from bot.ids import ParticipantNumber
 from bot.parse.matchers import NAME_SEPARATOR_PATTERN
 from bot.parse.name_lists import NameList, is_full_name, quote_guest, read_name_list, unquote
 from bot.parse.values import ArgumentConversionError
+from bot.rendering.phrases import join_sentences, join_with_overflow_count
 from bot.rendering.truncation import truncate_text
 from commands.common.context import Context
 from commands.polls.selectors.shown_ticks import ShownTicks, find_ticks
@@ -24,6 +25,8 @@ from storage.members.memberships import Member
 GUESTS_FIELD: Final = "others"
 _MAX_SHOWN_LIST_LENGTH: Final = 1500
 """What any chat shows in full."""
+_MAX_OFFERED_NAMES: Final = 60
+_NAMES_HINT: Final = Text("Enter names, or “all”.")
 
 
 def fill_attendees(
@@ -89,6 +92,7 @@ class _Boxes:
         self.present = [member for member in members if member.participant_number in attendees]
         self.absentees = absentees
         self.is_page = ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages
+        self.needs_text = not self.is_page and len(members) > MAX_MENU_OPTIONS
 
     def doubts_all(self, *lists: NameList) -> bool:
         """Return whether a list says "all", although a voter may have been absent and is not named too."""
@@ -111,21 +115,34 @@ class _Boxes:
         if self.is_page:
             return form.map_fields(lambda f: self._tick(f, self.members, self.present) if f.name == name else f), False
         if not self.present:
-            return form.update_field(name, field_type=FieldType.PEOPLE), False
+            return self._leave_empty(form, name), False
         voters = [member for member in self.members if member.is_voter]
         present_ids = {member.id for member in self.present}
         says_all = all(voter.id in present_ids and not self._is_absent(voter) for voter in voters)
-        named = (format_member(member) for member in self.present if not (says_all and member.is_voter))
-        value = join_list([*["all"] * says_all, *named])
-        return form.update_field(name, value=value, hint=Text("Enter names, or “all”.")), says_all
+        named = (_format_name(member) for member in self.present if not (says_all and member.is_voter))
+        return _show_as_text(form, name, [*["all"] * says_all, *named], _NAMES_HINT), says_all
+
+    def _leave_empty(self, form: Form, name: str) -> Form:
+        """Offer a chat's own picker, unless it could not hold everybody."""
+        if not self.needs_text:
+            return form.update_field(name, field_type=FieldType.PEOPLE)
+        hint = Text("Enter names, or “all”. For “all except Ben”, you get a list to check.")
+        return form.update_field(name, field_type=FieldType.LONG_TEXT, hint=hint)
 
     def fill(self, form: Form, name: str, typed: NameList, *, is_required: bool = False) -> Form:
         """Show a clear list that was entered."""
         if is_required:
             form = form.require_fields(name)
         if not self.is_page:
-            picker = FieldType.TEXT if typed.entries else FieldType.PEOPLE
-            return form.update_field(name, field_type=picker, hint=Text("Enter names, or “all”."))
+            form = form.update_field(name, field_type=FieldType.TEXT, hint=_NAMES_HINT)
+            if not typed.entries:
+                return self._leave_empty(form, name)
+            # Boxes and drafts have numbers for the names that a list would misread.
+            names = {format_member(member): _format_name(member) for member in self.members}
+            names |= {member.name: _format_name(member) for member in self.members if not member.namesake_number}
+            entries = [names.get(entry, entry) for entry in typed.entries]
+            is_short = entries == typed.entries and len(entries) <= MAX_CHECKBOXES
+            return form if is_short else _show_as_text(form, name, entries, _NAMES_HINT)
         if typed.unknown:
             return form  # They are guests, who have no boxes.
         named = self._list_named(typed)
@@ -136,32 +153,44 @@ class _Boxes:
         clear = [names for names in (typed, guests) if not names.is_doubtful]
         stored = self.present if typed.unknown or not (typed.entries or guests.says_all) else ()
         ticked = {member.id: member for member in (*stored, *(each for n in clear for each in self._list_named(n)))}
-        offered = self.members
-        if not self.is_page and len(offered) > MAX_MENU_OPTIONS:
-            ids = typed.membership_ids | guests.membership_ids | ticked.keys()
-            mentioned = typed.mentioned_names | guests.mentioned_names
-            offered = [member for member in offered if member.id in ids or member.name in mentioned]
-            if typed.says_all or guests.says_all or not 0 < len(offered) <= MAX_MENU_OPTIONS:
-                return self._ask_in_text(form, name, [*ticked.values()] if len(clear) == 2 else None, guests)
-        text = "\n".join(filter(None, map(form.get_value, (name, GUESTS_FIELD))))
         if typed.unknown or guests.unknown:
+            text = "\n".join(filter(None, map(form.get_value, (name, GUESTS_FIELD))))
             form = replace(form, typed_text=truncate_text(text, _MAX_SHOWN_LIST_LENGTH))
+        if self.needs_text:
+            return self._ask_in_text(form, name, typed, guests, [*ticked.values()])
 
         def convert(field: FormField) -> FormField:
             if field.name == name:
                 error = field.error or (None if self.is_page else Text("Choose at least one member."))
-                return replace(self._tick(field, offered, ticked.values()), required=True, error=error)
+                return replace(self._tick(field, self.members, ticked.values()), required=True, error=error)
             return self._offer_guests(field, typed, guests) if field.name == GUESTS_FIELD else field
 
         return form.map_fields(convert)
 
-    def _ask_in_text(self, form: Form, name: str, ticked: Sequence[Member] | None, guests: NameList) -> Form:
-        """Keep the text, because no menu has room. In place of "all", name the other voters."""
-        form = form.update_field(name, hint=Text("Enter only members’ names, separated by commas."))
-        if ticked is None:
-            return form
-        form = form.update_field(name, value=join_list(map(format_member, ticked)), required=True)
-        return form.update_field(GUESTS_FIELD, value=join_list(guests.unknown))
+    def _ask_in_text(self, form: Form, name: str, typed: NameList, guests: NameList, ticked: Sequence[Member]) -> Form:
+        """Offer every voter as text, because no menu has room for them.
+
+        "All" is spelled out, but without anybody whom a remark mentions. Any other doubtful list stays as it is.
+        """
+        voters = [member for member in self.members if member.is_voter]
+        if typed.is_doubtful and typed.mentions_all:
+            # In "all except Ben, Cleo", Cleo is an entry of her own.
+            ticked = [
+                member
+                for member in self.members
+                if (member in ticked or (member.is_voter and not self._is_absent(member)))
+                and not (member.id in typed.membership_ids or member.name in typed.mentioned_names)
+            ]
+        elif typed.is_doubtful or guests.is_doubtful:
+            hint = Text("Enter only members’ names, separated by commas.")
+            form = replace(form, typed_text="").update_field(name, field_type=FieldType.LONG_TEXT, hint=hint)
+            return _add_note(form, Text("Voters: {names}.", names=_join_names(voters)))
+        hint = Text("Delete anybody who does not belong here, and add anybody who is missing.")
+        form = _show_as_text(form, name, [*map(_format_name, ticked)], hint).require_fields(name)
+        if not guests.is_doubtful:
+            form = form.update_field(GUESTS_FIELD, value=join_list(guests.unknown))
+        left_out = [member for member in voters if member not in ticked]
+        return _add_note(form, Text("Not in the list: {names}.", names=_join_names(left_out))) if left_out else form
 
     def _tick(self, field: FormField, offered: Iterable[Member], ticked: Iterable[Member]) -> FormField:
         choices = [
@@ -202,6 +231,29 @@ class _Boxes:
     def _make_boxes(self, field: FormField, choices: Sequence[Suggestion], values: Iterable[str]) -> FormField:
         kind = FieldType.CHECKBOXES if self.is_page or len(choices) <= MAX_CHECKBOXES else FieldType.MULTI_SELECT
         return replace(field, field_type=kind, choices=tuple(choices), value=join_list(values), hint=None)
+
+
+def _show_as_text(form: Form, name: str, entries: Sequence[str], hint: LazyText) -> Form:
+    """Fill in a list as text. A long one has a line for each name, which is easy to delete."""
+    if len(entries) > MAX_CHECKBOXES:
+        return form.update_field(name, field_type=FieldType.LONG_TEXT, value="\n".join(entries), hint=hint)
+    return form.update_field(name, field_type=FieldType.TEXT, value=join_list(entries), hint=hint)
+
+
+def _add_note(form: Form, note: LazyText) -> Form:
+    return replace(form, note=join_sentences(note, form.note), is_note_required=True)
+
+
+def _join_names(members: Iterable[Member]) -> LazyText:
+    return to_text(join_with_overflow_count(sorted(map(_format_name, members)), _MAX_OFFERED_NAMES))
+
+
+def _format_name(member: Member) -> str:
+    """Return a member's entry in a text: their name, in quotation marks if a list would split it."""
+    entry = format_member(member)
+    if entry == member.name or member.namesake_number or len(member.name) > MAX_OPTION_VALUE_LENGTH:
+        return entry
+    return entry if set(member.name) & set("|“”") else f"“{member.name}”"
 
 
 def format_member(member: Member) -> str:

@@ -138,5 +138,5 @@ def make_replacement_conflict_error(question: LazyText) -> CommandError:
 
 def _format_changed_notice(voter: Voter | None) -> LazyText:
     if voter and voter.has_outdated_vote:
-        return Text("The question has changed since you voted. Please vote again.")
-    return Text("The question has just changed. Please vote on the new wording.")
+        return Text("The poll has changed since you voted. Please vote again.")
+    return Text("The poll has just changed. Please vote on the new wording.")

@@ -433,7 +433,8 @@ def _validate_input(data: Any) -> Errors:
     select_keys = "required min_values max_values"
     match data.get("type"):
         case 4:
-            errors += _validate_keys("a text", data, "type custom_id style", "required max_length value")
+            errors += _validate_keys("a text", data, "type custom_id style", "required max_length value placeholder")
+            errors += _validate_text("a placeholder", data.get("placeholder", ""), 100, minimum=0)
             return errors + _validate_text(
                 "a field's text", data.get("value", ""), limits.MAX_TEXT_INPUT_LENGTH, minimum=0
             )
@@ -441,7 +442,9 @@ def _validate_input(data: Any) -> Errors:
             errors += _validate_keys("a select", data, "type custom_id options", select_keys)
             return errors or _validate_select_options(data["options"])
         case 5:
-            return errors + _validate_keys("a user select", data, "type custom_id", f"{select_keys} default_values")
+            errors += _validate_text("a placeholder", data.get("placeholder", ""), 150, minimum=0)
+            optional = f"{select_keys} default_values placeholder"
+            return errors + _validate_keys("a user select", data, "type custom_id", optional)
         case 6:
             return errors + _validate_keys("a role select", data, "type custom_id", select_keys)
         case 21:

@@ -73,8 +73,9 @@ def test_each_field_type_renders_its_prefilled_component() -> None:
     }
     users = [make_default_user("111"), make_default_user("222")]
     optional = {"required": False, "min_values": 0}
+    limit = "Choose up to 25. For more, mention them in the typed command."
     assert get_input_components(choices) == {
-        "guests": {"type": 5, **optional, "max_values": 25, "default_values": users},
+        "guests": {"type": 5, **optional, "max_values": 25, "default_values": users, "placeholder": limit},
         "first": {
             "type": 3,
             "required": True,

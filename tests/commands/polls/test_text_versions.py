@@ -59,7 +59,7 @@ async def test_ballot_form_is_rejected_after_the_options_change(world: World) ->
     assert not any(field.value for field in form.fields), "his first is Lima's place now"
     await ben.send("/vote")
     await ana.send('/poll P-1 edit text:"Lima is full." confirmed:yes')
-    assert "The question has changed since you voted." in (await ben.click("Rank options", expect="refusal")).text
+    assert "The poll has changed since you voted." in (await ben.click("Rank options", expect="refusal")).text
     assert await count_current_votes(ana) == 0
 
 

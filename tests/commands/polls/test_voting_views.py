@@ -198,7 +198,7 @@ async def test_stale_button_shows_the_edited_question(world: World, twelve_membe
     assert response.error_code is ErrorCode.CONFLICT
     assert render_notation(world.last_response) == [
         "# Send the second draft?",
-        "The question has just changed. Please vote on the new wording.",
+        "The poll has just changed. Please vote on the new wording.",
         "Send the ⟦-draft report?⟧ ⟦+second draft?⟧",
         "[Yes] [No] [Abstain]",
         PRIVACY_NOTICE,
@@ -211,4 +211,4 @@ async def test_stale_button_shows_the_edited_question(world: World, twelve_membe
     await ana.send('/poll P-1 edit "Send the third draft?" confirmed:yes')
     again = await ben.submit_form(form, reason="It is better.", expect="refusal")
     assert again.error_code is ErrorCode.CONFLICT
-    assert "The question has changed since you voted. Please vote again." in again.text
+    assert "The poll has changed since you voted. Please vote again." in again.text

@@ -7,7 +7,7 @@ from typing import Any, Final
 from bot.dates.durations import to_grammar_terms_per_language
 from bot.domain.charter_values import (
     MIN_VOTERS_FOR_DECISION,
-    serialize_charter_value,
+    format_as_typed,
 )
 from bot.domain.charters import (
     GROUP_OVERRIDE_CITATION,
@@ -148,8 +148,7 @@ def _is_by_house(threshold: str) -> bool:
 
 def format_setting_value(value: Any) -> LazyText:
     """Format the value of a charter setting as a user would type it."""
-    parts = serialize_charter_value(value)
-    return Text("{value}", value=Code(", ".join(parts) if isinstance(parts, list) else str(parts)))
+    return Text("{value}", value=Code(format_as_typed(value)))
 
 
 def parse_value(name: str, raw: str, before: Any = "") -> Any:
