@@ -94,7 +94,7 @@ def _change_series(
         buttons += views.make_break_buttons(ctx.group, DigestAudience(audience), series, ctx.now)
     reply = _confirm_schedule(ctx, schedule, change)
     for other in forms.list_audiences(ctx):  # The group has two digests, and people expect to have changed both.
-        if other != audience and (kept := services.find_series(ctx, ScheduleAudience(other))):
+        if other is not DigestAudience(audience) and (kept := services.find_series(ctx, ScheduleAudience(other))):
             reply = reply.followed_by(views.render_other_schedule(other, kept, ctx.group, ctx.now))
             buttons.append(views.make_other_schedule_button(other, ctx.group.id))
     return reply.followed_by(ButtonRow(buttons))

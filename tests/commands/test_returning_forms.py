@@ -92,10 +92,8 @@ async def test_value_that_a_button_has_set_stays_hidden(world: World, ana: Actor
     assert seen >= {"meeting rsvp", "digest schedule", "poll open"}
 
 
-async def test_apologies_cannot_replace_the_whole_attendance(ana: Actor) -> None:
+async def test_apologies_cannot_replace_the_whole_attendance(world: World, ana: Actor) -> None:
     await ana.send('/meeting rsvp M-1 present who:"ana, ben"')
-    request = make_request(ana, RequestSource.FORM, "meeting rsvp", {"meeting": "M-1", "answer": "apologies"})
-    refusal = await ana.submit_request(
-        replace(request, arguments={**request.arguments, "complete": "yes"}), expect="refusal"
-    )
-    assert "Only the list of those present" in refusal.text
+    await ana.send("/meeting rsvp M-1 apologies who:cleo complete:yes")
+    query = "SELECT count(*) FROM attendance WHERE arrived_at IS NOT NULL"
+    assert await world.read_db(lambda tx: tx.connection().exec_driver_sql(query).scalar()) == 2
