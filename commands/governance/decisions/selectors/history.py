@@ -1,7 +1,7 @@
 """A decision's history, which its page, the API, chat, minutes, reports and files all read from here."""
 
 from bisect import insort
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from operator import attrgetter
 from typing import Final
@@ -12,7 +12,7 @@ from storage import history
 from storage.audit_kinds import DecisionAudit
 from storage.decisions import appeals
 from storage.decisions.appeals import AppealCase
-from storage.decisions.decisions import Decision, select_short_ids_with_superseded
+from storage.decisions.decisions import Decision, find_by_poll_number, select_short_ids_with_superseded
 from storage.history import LoggedEvent
 from storage.session import UnitOfWork
 
@@ -71,6 +71,16 @@ def _list_standing_supersessions(entries: Sequence[LoggedEvent]) -> list[LoggedE
 def get_history(tx: UnitOfWork, decision: Decision) -> list[DecisionEvent]:
     """Return a decision's history, oldest event first."""
     return get_histories(tx, [decision])[decision.id]
+
+
+def list_events_after(
+    tx: UnitOfWork, group_id: int, poll_numbers: Iterable[int], seq: int
+) -> list[tuple[DecisionEvent, Decision]]:
+    """List what has happened to the decisions of some polls since an audit entry, oldest first."""
+    found = [decision for number in poll_numbers if (decision := find_by_poll_number(tx, group_id, number))]
+    histories = get_histories(tx, found)
+    events = [(event, decision) for decision in found for event in histories[decision.id] if event.seq > seq]
+    return sorted(events, key=lambda pair: (pair[0].seq, pair[1].id))
 
 
 def _make_event(entry: LoggedEvent, earlier: Sequence[DecisionEvent], cases: Sequence[AppealCase]) -> DecisionEvent:

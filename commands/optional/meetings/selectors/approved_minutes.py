@@ -9,14 +9,13 @@ from bot.ids import ParticipantNumber
 from bot.parse.tokenizer import parse_short_id_number
 from bot.rendering.page_links import link_title_to_entity_page
 from commands.common.context import Context
-from commands.governance.decisions.selectors.history import get_histories
+from commands.governance.decisions.selectors.history import list_events_after
 from commands.governance.decisions.views.history import format_event, format_event_label
 from commands.optional.meetings.domain.minutes_document import MinutesDocument, format_heading
 from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, PLACEHOLDER_PREFIX, deserialize_minutes
 from commands.optional.meetings.views import cards
 from commands.optional.meetings.views.minutes_text import ApprovedVersion
 from storage import audit
-from storage.decisions import decisions
 from storage.optional.meetings import minutes as stored_minutes
 from storage.optional.meetings.meetings import Meeting
 from storage.session import UnitOfWork
@@ -59,11 +58,8 @@ def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocum
 def list_later_events(tx: UnitOfWork, group_id: int, short_ids: Iterable[str], approval_seq: int) -> list[LazyText]:
     """Describe what has happened since the approval to the decisions of the polls among `short_ids`, oldest first."""
     numbers = {parse_short_id_number(short_id, "p") for short_id in short_ids if short_id.startswith("P-")}
-    minuted = [decision for number in numbers if (decision := decisions.find_by_poll_number(tx, group_id, number))]
-    histories = get_histories(tx, minuted)
-    events = [(event, decision) for decision in minuted for event in histories[decision.id] if event.seq > approval_seq]
     lines = []
-    for event, decision in sorted(events, key=lambda pair: (pair[0].seq, pair[1].id)):
+    for event, decision in list_events_after(tx, group_id, numbers, approval_seq):
         title = link_title_to_entity_page(decision.poll.question, group_id, decision.short_id)
         label = Text("{before} · {item}", before=title, item=format_event_label(event))
         lines.append(format_event(event, label, ShortDay(event.occurred_at)))
