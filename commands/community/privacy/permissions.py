@@ -32,7 +32,7 @@ def require_can_erase_own_data(ctx: Context) -> None:
                 "Your data cannot be erased yet, because you are the only coordinator of {groups}. First appoint"
                 " another coordinator with {role}, or close the group with {close}",
                 groups=join_and(*group_names),
-                role=Code("/member role @name coordinator"),
+                role=Code("/member role role:coordinator"),
                 close=Code("/group close"),
             )
         )

@@ -7,7 +7,7 @@ from typing import Any, Final
 from zoneinfo import ZoneInfo
 
 from bot.contracts.form_fields import FieldType
-from bot.contracts.interactions import Form
+from bot.contracts.interactions import Form, RequestSource
 from bot.dates.timezones import end_of_day
 from bot.framework.params import CLEARED
 from bot.i18n import Text, verbatim_text
@@ -17,6 +17,7 @@ from commands.optional.elections import permissions, selectors, views
 from commands.optional.elections.commands import OpenElection
 from commands.optional.elections.forms.previews import make_election_preview
 from commands.optional.elections.services.new_election import DEFAULT_NOMINATION_DAYS
+from storage.members import memberships
 from storage.offices import elections
 from storage.offices.elections import Election
 from storage.polls import binding_polls
@@ -81,6 +82,11 @@ def customize_candidacy_form(ctx: Context, poll: Poll, arguments: Mapping[str, A
                 replace(field, label=label, hint=hint) if field.name == "statement" else replace(field, required=True)
             )
         )
+    if ctx.request.source is RequestSource.CLICK and ctx.membership_or_none:  # Refuse before they write a statement.
+        member = memberships.get_member(ctx.tx, ctx.membership.id)
+        election = elections.get_for_poll(ctx.tx, poll)
+        if selectors.is_too_senior(member, election):
+            permissions.require_eligible_candidate(ctx, poll, election, member)
     form = replace(form, fields=tuple(field for field in form.fields if field.name != "who"))
     candidate = selectors.find_own_candidacy(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     return form.with_initial_values({"statement": candidate.statement if candidate else ""})

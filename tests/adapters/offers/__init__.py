@@ -1,0 +1,1 @@
+"""Whatever Convenor offers works when its recipient presses it."""
