@@ -5,13 +5,14 @@ before it runs the opposite command.
 """
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from enum import StrEnum
 from typing import Final, NamedTuple, Self
 
 from bot.blocks import Block, Button, ButtonRow
-from bot.framework.signature import UNDO_FLAG
+from bot.framework.commands import Command
+from bot.framework.signature import OPEN_FORM_FLAG, UNDO_FLAG
 
 MAX_SEQ: Final = 999_999_999
 
@@ -64,3 +65,9 @@ def mark_buttons(blocks: tuple[Block, ...], get_last_seq: Callable[[Button], int
 
     rows = [block for block in blocks if isinstance(block, ButtonRow) and any(map(is_unmarked, block.buttons))]
     return tuple(mark_row(each) if isinstance(each, ButtonRow) else each for each in blocks) if rows else blocks
+
+
+def make_ordinary_button(command: type[Command], arguments: Mapping[str, str]) -> Button:
+    """Make the button that a refused **Undo** offers instead. It opens the form if that asks for a reason."""
+    form = ((OPEN_FORM_FLAG, "yes"),) if "reason" in command.form.fields else ()
+    return Button(command.title or command.description, command.path, (*arguments.items(), *form))

@@ -32,7 +32,7 @@ async def test_undo_ends_after_an_hour(world: World, case: str) -> None:
         (["ana: poll close P-1", "cleo: poll reopen P-1", "cleo: poll close P-1"], "Reopen"),
         (["ana: poll cancel P-3 series:no", 'cleo: poll reschedule P-3 "in 3 days"'], "Edit series"),
         (
-            ["dan: objection withdraw O-1", "ana: objection respond O-1 Cheap unchanged"],
+            ["dan: objection withdraw O-1", "ana: objection respond O-1 text:Cheap resolution:unchanged"],
             "I also object",
         ),
         (["ana: group modules on:glossary", 'cleo: glossary add DNS "Domain name system"'], "Modules"),
