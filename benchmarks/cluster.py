@@ -18,7 +18,7 @@ from sqlmodel import Session, select
 
 from benchmarks.failover import LoadBalancer
 from benchmarks.measure import FaultCounts
-from storage.audit import AuditEntry
+from storage.audit_tables import AuditEntry
 from storage.db.database import Database
 from storage.polls.polls import Poll
 from storage.polls.secret_keys import KEY_FILE_SUFFIX

@@ -27,7 +27,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.system import SystemClock
 from storage.account import linking
 from storage.action_items import ActionItem
-from storage.audit import AuditEntry
+from storage.audit_tables import AuditEntry
 from storage.db.database import Database
 from storage.engine.outbox import OutboxEntry, OutboxState
 from storage.groups import groups

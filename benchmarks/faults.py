@@ -28,7 +28,7 @@ from benchmarks import cluster, failover, outages, restores
 from benchmarks.measure import ZERO_COUNTS, FaultCounts
 from bot.contracts.interactions import Reply
 from bot.system import SystemClock, VirtualClock, generate_key
-from storage import audit
+from storage import audit_queries
 from storage.engine import scheduled_jobs
 from tests.storage.crash import GROUP_ID, MAX_DELAY_SECONDS, MIN_DELAY_SECONDS, make_request, run_crash_test
 from tests.storage.tcp_proxy import PostgresProxy
@@ -125,7 +125,7 @@ async def _count_outcomes(app: sample_feature.TeaRoom, accepted: list[str]) -> F
 
     A rejected request may still have been applied, in which case the user was told so.
     """
-    entries = await app.store.read(lambda tx: list(audit.iter_entries(tx, GROUP_ID)))
+    entries = await app.store.read(lambda tx: list(audit_queries.iter_entries(tx, GROUP_ID)))
     cups = Counter(entry.subject for entry in entries if entry.kind == "tea.cup")
     replayed = await _send_requests(app, accepted)
     after = await app.store.read(lambda tx: sample_feature.count_cups(tx, GROUP_ID))
@@ -172,7 +172,7 @@ async def simulate_clock_jumps(url: str, times: int) -> FaultCounts:
 
 
 async def _list_fired_jobs(app: sample_feature.TeaRoom) -> list[str]:
-    entries = await app.store.read(lambda tx: list(audit.iter_entries(tx, GROUP_ID)))
+    entries = await app.store.read(lambda tx: list(audit_queries.iter_entries(tx, GROUP_ID)))
     return [entry.subject for entry in entries if entry.kind == "tea.whistle"]
 
 

@@ -23,7 +23,7 @@ from bot.errors import ErrorCode
 from bot.frozen import frozen
 from bot.ports.clock import Clock
 from bot.ports.gateways import Gateway
-from storage import audit
+from storage import audit_queries, audit_tables
 from storage.db.database import Database
 from tests.support.database.sqlite_pool import SqlitePool
 from tests.support.harness import START, AppUnderTest, InteractionResult, World, make_app
@@ -163,12 +163,12 @@ async def _open_world(world: World, start: datetime) -> AsyncIterator[World]:
         await world.simulation.close()
 
 
-async def _list_entries(world: World, after: int) -> list[audit.AuditEntry]:
+async def _list_entries(world: World, after: int) -> list[audit_tables.AuditEntry]:
     """List the only group's audit entries after sequence number `after`, oldest first."""
-    return await world.read_db(lambda tx: list(audit.iter_entries(tx, 1, after)))
+    return await world.read_db(lambda tx: list(audit_queries.iter_entries(tx, 1, after)))
 
 
-def _summarize_entry(entry: audit.AuditEntry) -> list[str]:
+def _summarize_entry(entry: audit_tables.AuditEntry) -> list[str]:
     number = re.fullmatch(r"(?:#|participant )(\d+)", entry.subject)
     words = [entry.kind, PEOPLE[int(number[1])] if number else entry.subject]
     for name, value in json.loads(entry.body).get("facts", {}).items():

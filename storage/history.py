@@ -10,7 +10,7 @@ from sqlmodel import col
 
 from bot.domain.audit_chain import AuditKind, parse_facts
 from bot.ids import ParticipantNumber
-from storage.audit import AuditEntry, PersonalValue
+from storage.audit_tables import AuditEntry, PersonalValue
 from storage.db.session import Session
 from storage.groups.tables import Participant
 

@@ -7,7 +7,7 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.domain.polls.methods import VotingMethod
-from storage import audit
+from storage import audit_queries
 from storage.action_items import ActionItem
 from storage.db.base import format_short_id
 from storage.db.session import Session
@@ -29,7 +29,7 @@ def get_unpublished_short_ids(
         Poll.group_id == group_id, Poll.state == PollStatus.CANCELLED, public_from > POLL_BEGAN_AT
     )
     withdrawn = {format_short_id("P", number) for number in session.exec(query)}
-    return audit.get_private_short_ids(session, group_id, public_from, among, withdrawn)
+    return audit_queries.get_private_short_ids(session, group_id, public_from, among, withdrawn)
 
 
 def list_polls_with_same_wording(session: Session, poll: Poll) -> list[Poll]:

@@ -20,7 +20,7 @@ from commands.action_items import commands, domain, permissions, schemas, select
 from commands.action_items.views import cards
 from commands.action_items.views.standing import format_standing
 from commands.common.context import Context
-from storage import action_items, audit
+from storage import action_items, audit_queries
 from storage.account import delivery_log
 from storage.action_items import ActionItem, ActionItemStatus
 from storage.audit_kinds import ActionItemAudit
@@ -112,7 +112,7 @@ def _list_assignments(ctx: Context, item: ActionItem, people: Sequence[PersonRef
 def _list_due_date_changes(ctx: Context, item: ActionItem) -> list[schemas.DueDateChange]:
     if ctx.sees_only_public_content or item.calendar_sequence == 0:
         return []
-    history = audit.list_standing_entries(ctx.tx, item.group_id, 0, [item.short_id])[-_MAX_HISTORY_ENTRIES:]
+    history = audit_queries.list_standing_entries(ctx.tx, item.group_id, 0, [item.short_id])[-_MAX_HISTORY_ENTRIES:]
     entries = [entry for entry in history if entry.kind == ActionItemAudit.RESCHEDULED]
     authors = get_person_refs(ctx, {entry.actor_number for entry in entries if entry.actor_number})
     changes = []

@@ -12,7 +12,7 @@ from bot.domain.polls.methods import VotingMethod
 from bot.i18n import Code, Text
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
-from storage import audit
+from storage import audit_queries, audit_tables
 from storage.audit_kinds import BallotAudit, MemberAudit, ObjectionAudit, PollAudit
 from storage.objections import objections
 from storage.polls import polls
@@ -76,7 +76,7 @@ _LABELS_BY_METHOD: Final[Mapping[VotingMethod, Mapping[str, Text]]] = {
 }
 
 
-def get_entry_label(ctx: Context, entry: audit.AuditEntry) -> Text:
+def get_entry_label(ctx: Context, entry: audit_tables.AuditEntry) -> Text:
     """Return what an entry says has happened, in the terms of what its subject was at the time."""
     general = ctx.registry.audit.descriptions.get(entry.kind, Text("{kind}", kind=Code(entry.kind)))
     if entry.kind == MemberAudit.JOINED and parse_facts(entry.body).get("state") == "pending":
@@ -88,20 +88,20 @@ def get_entry_label(ctx: Context, entry: audit.AuditEntry) -> Text:
     return general
 
 
-def _get_objection_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[str, Text]:
+def _get_objection_labels(tx: UnitOfWork, entry: audit_tables.AuditEntry) -> Mapping[str, Text]:
     objection = objections.find_by_number(tx, entry.group_id, parse_short_id_number(entry.subject, "o"))
     if objection and objection.is_comment:
         return _COMMENT_LABELS
     return RECORD_LABELS if objection and objection.is_about_record else {}
 
 
-def _get_poll_labels(tx: UnitOfWork, entry: audit.AuditEntry) -> Mapping[str, Text]:
+def _get_poll_labels(tx: UnitOfWork, entry: audit_tables.AuditEntry) -> Mapping[str, Text]:
     key = (entry.group_id, parse_short_id_number(entry.subject, "p"))
     poll = tx.read_once((polls.find_by_number, key), lambda: polls.find_by_number(tx, *key))
     if poll is None:
         return {}
     if poll.shared_at and entry.kind in _DRAFT_LABELS:
-        opening = audit.find_latest_of_kind(tx, entry.group_id, entry.subject, PollAudit.OPENED)
+        opening = audit_queries.find_latest_of_kind(tx, entry.group_id, entry.subject, PollAudit.OPENED)
         if opening is None or entry.seq < opening.seq:
             return _DRAFT_LABELS
     return RECORD_LABELS if poll.is_record else _LABELS_BY_METHOD.get(poll.method, {})

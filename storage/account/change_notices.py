@@ -15,8 +15,8 @@ from bot.i18n import Text
 from bot.ids import PersonId
 from storage.account import planner_jobs
 from storage.account.notifications import NotifiedItem
-from storage.audit import AuditEntry, UndoneEntry, make_personal_text_expression
 from storage.audit_kinds import ActionItemAudit
+from storage.audit_tables import AuditEntry, UndoneEntry, make_personal_text_expression
 from storage.db.base import (
     Model,
     OnUndo,

@@ -9,7 +9,7 @@ from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 
 from bot.ids import ParticipantNumber, PersonId
-from storage.audit import make_personal_text_expression
+from storage.audit_tables import make_personal_text_expression
 from storage.db.base import format_short_id
 from storage.db.session import Session
 from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CONDITION, Membership

@@ -12,8 +12,8 @@ from sqlmodel import col, select
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
 from storage import history
-from storage.audit import AuditEntry
 from storage.audit_kinds import ObjectionAudit
+from storage.audit_tables import AuditEntry
 from storage.db.base import make_short_id_expression
 from storage.db.session import Session
 from storage.history import LoggedEvent

@@ -11,8 +11,8 @@ from sqlmodel import col, func, select
 
 from bot.addresses import PRIVATE_CHANNEL_PREFIX, ChannelRef
 from bot.ids import PersonId
-from storage.audit import AuditEntry
 from storage.audit_kinds import PollAudit
+from storage.audit_tables import AuditEntry
 from storage.db.session import Session
 from storage.engine.outbox import OutboxEntry, OutboxState
 from storage.groups.tables import Account, Membership

@@ -7,7 +7,7 @@ import sqlalchemy as sa
 from sqlmodel import col, func, select
 
 from bot.ids import MembershipId, ParticipantNumber, PersonId
-from storage.audit import PersonalValue
+from storage.audit_tables import PersonalValue
 from storage.db.base import make_in_condition
 from storage.db.session import Session
 from storage.groups.tables import Membership

@@ -10,8 +10,8 @@ from sqlmodel import Field, col, func, select
 from bot.domain.polls.edits import PollEdit
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
-from storage.audit import AuditEntry, make_personal_text_expression
 from storage.audit_kinds import BallotAudit
+from storage.audit_tables import AuditEntry, make_personal_text_expression
 from storage.db.base import (
     Model,
     OnUndo,

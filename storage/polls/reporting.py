@@ -8,8 +8,8 @@ from sqlalchemy import orm
 from sqlmodel import col, func, select
 
 from bot.domain.polls.methods import ANSWER
-from storage.audit import AuditEntry
 from storage.audit_kinds import PollAudit
+from storage.audit_tables import AuditEntry
 from storage.db.base import make_short_id_expression
 from storage.db.session import Session
 from storage.polls.ballots import Ballot

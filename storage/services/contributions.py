@@ -15,7 +15,9 @@ from sqlmodel import col, select
 from bot.domain import audit_chain
 from bot.frozen import frozen
 from bot.ids import ParticipantNumber
-from storage.audit import MEMBERS_ONLY_FACTS_FIELD, NAMES_PARTICIPANT_SQL, AuditEntry, HashedValue, PersonalValue
+from storage.audit import MEMBERS_ONLY_FACTS_FIELD
+from storage.audit_queries import HashedValue
+from storage.audit_tables import NAMES_PARTICIPANT_SQL, AuditEntry, PersonalValue
 from storage.db.base import get_table
 from storage.db.session import Session
 

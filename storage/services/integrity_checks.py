@@ -17,7 +17,7 @@ from bot.domain.audit_chain import ValidChain
 from bot.domain.audit_report import AuditLogDamage, VerificationReport
 from bot.frozen import frozen
 from bot.ports.clock import Clock
-from storage import audit
+from storage import audit_queries
 from storage.db.database import Database
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.session import Session
@@ -101,7 +101,7 @@ class IntegrityChecker:
             state.report = state.report and _extend_report(session, group_id, state.report)
             is_recent = state.finished_at and timedelta() <= self._clock.now() - state.finished_at < FULL_CHECK_INTERVAL
             if state.running is None and not (state.report and is_recent):
-                state.running = RunningCheck(audit.count_entries(session, group_id))
+                state.running = RunningCheck(audit_queries.count_entries(session, group_id))
                 state.running.finished.set_running_or_notify_cancel()  # A cancelled caller does not stop it.
                 self._executor.submit(self._run, group_id, state, state.running)
             return IntegrityCheck(state.report, state.checked_at if state.report else None, state.running)
@@ -141,7 +141,7 @@ class IntegrityChecker:
 
 
 def _fits_in_request(session: Session, group_id: int, after: int) -> bool:
-    lengths = audit.list_lengths_of_changes(session, group_id, after, MAX_ENTRIES_PER_REQUEST + 1)
+    lengths = audit_queries.list_lengths_of_changes(session, group_id, after, MAX_ENTRIES_PER_REQUEST + 1)
     return len(lengths) <= MAX_ENTRIES_PER_REQUEST and sum(lengths) <= MAX_CHANGES_LENGTH_PER_REQUEST
 
 
@@ -152,7 +152,7 @@ def _extend_report(session: Session, group_id: int, report: VerificationReport) 
         return report
     if not _fits_in_request(session, group_id, known.entry_count):
         return None
-    if audit.find_entry_hash(session, group_id, known.entry_count) != known.head_hash:
+    if audit_queries.find_entry_hash(session, group_id, known.entry_count) != known.head_hash:
         return None
     log = verification.verify_new_entries(session.connection(), group_id, known)
     return replace(report, log=log) if isinstance(log, ValidChain) else None

@@ -18,8 +18,8 @@ from sqlmodel import col, select
 from bot.frozen import frozen
 from bot.ids import MembershipId, PersonId
 from storage.account.erased_accounts import ErasedAccount, ErasureSecret, GroupErasureMarker, GroupErasureSecret
-from storage.audit import AuditEntry
 from storage.audit_kinds import MemberAudit
+from storage.audit_tables import AuditEntry
 from storage.db.base import Model, get_table
 from storage.db.database import Database
 from storage.db.session import Session

@@ -10,7 +10,7 @@ from sqlmodel import col, func, select
 from bot.domain.members import GroupStatus
 from bot.i18n import Text
 from bot.ids import PersonId
-from storage.audit import AuditEntry
+from storage.audit_tables import AuditEntry
 from storage.db.base import Model, OnUndo, datetime_column, personal_column
 from storage.db.session import Session
 from storage.engine.scheduled_jobs import JobType

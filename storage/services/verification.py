@@ -20,9 +20,9 @@ from bot.domain import audit_chain
 from bot.domain.audit_chain import ValidChain
 from bot.domain.audit_report import AuditLogDamage, VerificationReport
 from bot.i18n import Code, Text, TextArg
-from storage import audit
-from storage.audit import AuditEntry, PersonalValue
+from storage import audit_queries
 from storage.audit_kinds import PollAudit
+from storage.audit_tables import AuditEntry, PersonalValue
 from storage.db import row_changes
 from storage.db.base import format_short_id, get_table
 from storage.db.errors import StorageError, StorageErrorKind
@@ -145,7 +145,7 @@ def _select_raw(columns: Iterable[sa.Column[Any]], *conditions: sa.ColumnElement
 def _read_rows(connection: sa.Connection, query: _Query, **params: int) -> Generator[dict[str, Any]]:
     with connection.execute(query, params) as rows:
         names = list(rows.keys())
-        for batch in rows.partitions(audit.READ_BATCH_SIZE):
+        for batch in rows.partitions(audit_queries.READ_BATCH_SIZE):
             yield from [dict(zip(names, row, strict=True)) for row in batch]
 
 
@@ -227,7 +227,7 @@ def _find_changed_personal_value(
 ) -> AuditLogDamage | None:
     """Return the first personal value that does not match its hash. One that is missing counts as erased."""
     with connection.execute(_LATER_PERSONAL_VALUES, {"group_id": group_id, "after": after}) as rows:
-        for seq, field, salt, value, body in map(list, rows.yield_per(audit.READ_BATCH_SIZE)):
+        for seq, field, salt, value, body in map(list, rows.yield_per(audit_queries.READ_BATCH_SIZE)):
             on_row()
             hashes = json.loads(body).get("personal")
             if not (
@@ -500,5 +500,7 @@ class _Comparison:
     def _name_participant(self, number: object) -> TextArg:
         if not isinstance(number, int):
             return Text("someone")
-        name = self._connection.scalar(audit.PARTICIPANT_NAME_QUERY, {"group_id": self._group_id, "number": number})
+        name = self._connection.scalar(
+            audit_queries.PARTICIPANT_NAME_QUERY, {"group_id": self._group_id, "number": number}
+        )
         return f"{_quote_value(name)} (#{number})" if name else f"#{number}"

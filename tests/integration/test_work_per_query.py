@@ -10,7 +10,7 @@ import pytest
 
 from commands.polls.selectors import projections
 from commands.polls.selectors.quorum import count_quorum_exclusions
-from storage import action_items, audit
+from storage import action_items, audit_queries
 from storage.audit_kinds import PollAudit
 from storage.members import name_search
 from storage.objections.objections import PollObjections
@@ -72,8 +72,8 @@ async def test_entries_are_found_without_reading_the_history(world: World) -> No
     await ana.send('/action add "Book a room" who:@dan')
     await world.advance(days=1)
     reads = {
-        "latest of a kind": lambda tx: audit.find_latest_of_kind(tx, 1, "P-1", PollAudit.CANCELLED),
-        "latest about a subject": lambda tx: audit.list_latest_entries(tx, 1, "P-1"),
+        "latest of a kind": lambda tx: audit_queries.find_latest_of_kind(tx, 1, "P-1", PollAudit.CANCELLED),
+        "latest about a subject": lambda tx: audit_queries.list_latest_entries(tx, 1, "P-1"),
         "a member's values": lambda tx: [*contributions.iter_participant_values(tx, 1, 2)],
         "a member's entries": lambda tx: contributions.list_participant_entries(tx, 1, 2),
         "a member's subjects": lambda tx: tx.exec(contributions.select_audit_subjects(1, 2)).all(),

@@ -16,8 +16,8 @@ from bot.framework.registry import Registry
 from bot.ports.clock import Clock
 from bot.ports.gateways import Gateway
 from commands.governance.audit.feature import feature as audit_feature
-from storage import audit
-from storage.audit import AuditEntry, PersonalValue
+from storage import audit, audit_queries, audit_tables
+from storage.audit_tables import AuditEntry, PersonalValue
 from storage.db.base import get_table
 from storage.engine.idempotency import HandledRequest
 from storage.services.store import Store
@@ -45,9 +45,9 @@ async def sample_world(pooled_database_url: str) -> AsyncIterator[World]:
     await world.simulation.close()
 
 
-async def list_log_entries(world: World) -> list[audit.AuditEntry]:
+async def list_log_entries(world: World) -> list[audit_tables.AuditEntry]:
     group = await get_sample_group_id(world)
-    return await world.read_db(lambda tx: list(audit.iter_entries(tx, group)))
+    return await world.read_db(lambda tx: list(audit_queries.iter_entries(tx, group)))
 
 
 async def verify_log(world: World) -> str:
@@ -69,7 +69,9 @@ async def test_entry_is_canonical_and_contains_no_personal_data(sample_world: Wo
     assert body["at"] == "2026-12-01T09:00:00.000000Z"
     assert "Ben" not in entry.body
     assert "ana" not in entry.body
-    ((seq, field, salt, value, _),) = await sample_world.read_db(lambda tx: list(audit.iter_personal_values(tx, 1)))
+    ((seq, field, salt, value, _),) = await sample_world.read_db(
+        lambda tx: list(audit_queries.iter_personal_values(tx, 1))
+    )
     assert (seq, field, value) == (3, "reason", "since Ben broke mine")
     assert body["personal"] == {"reason": audit_chain.hash_personal_value(salt, "reason", value)}
     assert salt not in entry.body
@@ -139,7 +141,7 @@ async def test_timestamps_never_decrease_within_a_group(pooled_database_url: str
         for hour in hours:
             clock.moments = [START + timedelta(hours=hour)]
             await room.engine.handle(callers.make_command_request("ana", "/tea cup", sample_feature.make_channel()))
-        found = await room.store.read(lambda tx: list(audit.iter_entries(tx, 1)))
+        found = await room.store.read(lambda tx: list(audit_queries.iter_entries(tx, 1)))
     finally:
         await room.close()
     times = [entry.created_at for entry in found]
@@ -166,7 +168,7 @@ async def test_timestamps_never_decrease_within_a_commit(pooled_database_url: st
             for _ in range(20)
         )
         await asyncio.gather(*cups)
-        found = await room.store.read(lambda tx: list(audit.iter_entries(tx, 1)))
+        found = await room.store.read(lambda tx: list(audit_queries.iter_entries(tx, 1)))
         times = await room.store.read(lambda tx: list(tx.exec(sa.select(col(HandledRequest.created_at)))))
     finally:
         await room.close()
@@ -188,7 +190,7 @@ async def test_job_is_not_dated_before_earlier_entries(pooled_database_url: str)
         await room.engine.handle(callers.make_command_request("ana", "/tea cup", sample_feature.make_channel()))
         clock.moments = [START + timedelta(hours=2)]
         await room.scheduler.run_until_idle()
-        found = await room.store.read(lambda tx: list(audit.iter_entries(tx, 1)))
+        found = await room.store.read(lambda tx: list(audit_queries.iter_entries(tx, 1)))
     finally:
         await room.close()
     assert [(entry.kind, entry.created_at - START) for entry in found[-2:]] == [
@@ -215,7 +217,7 @@ def _execute_on_one_row(tx: UnitOfWork, statement: Any, **values: Any) -> None:
 
 def _rewrite_with_valid_hash(tx: UnitOfWork) -> None:
     """Change a fact in entry 4 and recompute its hash."""
-    before, found = (entry for entry in audit.iter_entries(tx, 1) if entry.seq in (3, 4))
+    before, found = (entry for entry in audit_queries.iter_entries(tx, 1) if entry.seq in (3, 4))
     body = audit_chain.to_canonical_json({**json.loads(found.body), "facts": {"note": "another"}})
     valid_hash = audit_chain.compute_chain_hash(before.hash, audit_chain.hash_entry(body))
     statement = sa.update(get_table(AuditEntry)).where(_BY_SEQ).values(body=body, hash=valid_hash)
@@ -231,7 +233,7 @@ def _swap_entries(tx: UnitOfWork) -> None:
 
 def _append_duplicate(tx: UnitOfWork) -> None:
     """Append a copy of entry 5."""
-    (found,) = [entry for entry in audit.iter_entries(tx, 1) if entry.seq == 5]
+    (found,) = [entry for entry in audit_queries.iter_entries(tx, 1) if entry.seq == 5]
     tx.exec(
         audit._INSERT_ENTRY,
         params={
@@ -310,7 +312,7 @@ async def test_erasing_personal_values_keeps_the_chain_valid(sample_world: World
     good = await verify_log(sample_world)
     await sample_world.app.store.write(lambda tx: tx.exec(sa.delete(get_table(PersonalValue))).rowcount)
     assert await verify_log(sample_world) == good
-    assert await sample_world.read_db(lambda tx: list(audit.iter_personal_values(tx, 1))) == []
+    assert await sample_world.read_db(lambda tx: list(audit_queries.iter_personal_values(tx, 1))) == []
 
 
 async def test_private_ids_are_the_same_among_a_few_as_in_the_whole_log(store: Store) -> None:
@@ -326,7 +328,7 @@ async def test_private_ids_are_the_same_among_a_few_as_in_the_whole_log(store: S
             )
 
     await store.write(write)
-    find_private = partial(audit.get_private_short_ids, group_id=1, public_from=public_from)
+    find_private = partial(audit_queries.get_private_short_ids, group_id=1, public_from=public_from)
     private = await store.read(find_private)
     assert private == {"P-1", "P-2", "O-1"}
     for short_id in ("P-1", *links):

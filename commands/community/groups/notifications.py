@@ -22,8 +22,8 @@ from commands.common.delivery import policies
 from commands.community.groups import selectors
 from commands.community.groups.commands import ChannelChangeChoice, ManageChannels, ResendFailedMessages, ShowManageMenu
 from commands.community.groups.views import configuration, overview
-from storage import audit
-from storage.audit import find_personal_value
+from storage import audit_queries
+from storage.audit_queries import find_personal_value
 from storage.groups import dead_letters, groups, mailing_lists
 from storage.members import memberships, people
 from storage.services import outages
@@ -54,7 +54,7 @@ def render_channel_removed_by_admin(context: MessageContext[UnitOfWork]) -> Mess
     """Render the notice that an administrator removed this channel from its group."""
     group_id, _, entry_number = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
-    name = audit.find_personal_value(context.tx, group.id, int(entry_number), "name") or ""
+    name = audit_queries.find_personal_value(context.tx, group.id, int(entry_number), "name") or ""
     text = Text(
         "{group} no longer uses this channel. It was removed from the group by {name}, an administrator.",
         group=group.name,
@@ -123,7 +123,7 @@ def render_public_page_change_notice(context: MessageContext[UnitOfWork]) -> Mes
 def render_modules_changed(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice that modules were switched, unless none of them is installed."""
     group_id, entry_number = map(int, context.subject.split("/"))
-    facts = audit.get_facts(context.tx, group_id, entry_number)
+    facts = audit_queries.get_facts(context.tx, group_id, entry_number)
     if context.registry.modules.keys().isdisjoint([*facts["on"], *facts["off"]]):
         return None
     text = configuration.format_module_changes(context.registry.modules, facts["on"], facts["off"])
@@ -248,9 +248,9 @@ def render_holidays_changed(context: MessageContext[UnitOfWork]) -> MessageConte
     """Render a change of holidays, or its Undo, for the group's channels."""
     group_id, seq = map(int, context.subject.split("/"))
     group = people.get_group(context.tx, group_id)
-    facts = audit.get_facts(context.tx, group_id, seq)
+    facts = audit_queries.get_facts(context.tx, group_id, seq)
     days = tuple(map(DayRange.deserialize, facts["days"]))
-    is_undone = seq in audit.get_undone_numbers(context.tx, group_id)
+    is_undone = seq in audit_queries.get_undone_numbers(context.tx, group_id)
     return _render_holiday_message(group, days, is_added=(facts["value"] == "added") != is_undone)
 
 

@@ -17,7 +17,7 @@ from commands.common.context import Context
 from commands.common.roster_seats import find_roster_seats
 from commands.community.groups import commands, domain, schemas, selectors
 from commands.community.groups.views import configuration
-from storage import audit
+from storage import audit_queries
 from storage.audit_kinds import GroupAudit
 from storage.charters import charters
 from storage.groups import groups
@@ -34,7 +34,7 @@ PUBLIC_GROUPS_PER_PAGE = 10
 def _find_closing_time(ctx: Context) -> datetime | None:
     if ctx.group.status is not GroupStatus.CLOSED:
         return None
-    entry = audit.find_latest_of_kind(ctx.tx, ctx.group.id, "", GroupAudit.CLOSED)  # Erasures can follow it.
+    entry = audit_queries.find_latest_of_kind(ctx.tx, ctx.group.id, "", GroupAudit.CLOSED)  # Erasures can follow it.
     return entry.created_at if entry else None
 
 

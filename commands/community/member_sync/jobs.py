@@ -4,7 +4,7 @@ from bot.framework.events import MemberLeft
 from commands.common.context import Context
 from commands.common.offices import office_announcements, office_changes, office_holders
 from commands.community.member_sync.services import presence
-from storage import audit
+from storage import audit_queries
 from storage.audit_kinds import SyncAudit
 from storage.groups import group_locks
 from storage.members import memberships, sync_state
@@ -43,5 +43,5 @@ def announce_shut_out_members(ctx: Context, member: Member) -> None:
         return
     group_ctx = presence.make_context_for_group(ctx, member.group_id)
     for number in sync_state.list_shut_out(tx, member.group_id, *period):
-        if entry := audit.find_latest_of_kind(tx, member.group_id, f"#{number}", SyncAudit.MEMBER_SHUT_OUT):
+        if entry := audit_queries.find_latest_of_kind(tx, member.group_id, f"#{number}", SyncAudit.MEMBER_SHUT_OUT):
             office_announcements.announce_change(group_ctx, entry.seq)

@@ -10,7 +10,7 @@ from bot.rendering.delivery_log import MAX_LISTED_NAMES
 from bot.rendering.phrases import format_name_or_placeholder, join_with_overflow_count
 from commands.community.members import selectors
 from commands.community.members.views import moves as move_views
-from storage import audit
+from storage import audit_queries
 from storage.account.reach import list_person_ids_without_notifications
 from storage.audit_kinds import MemberAudit
 from storage.groups import groups
@@ -44,7 +44,7 @@ def list_membership_changes(context: SummaryContext[UnitOfWork]) -> Iterator[Sum
     if context.is_for_outsider:
         return
     since = max(context.since, groups.get_group_row(context.tx, context.group.id).created_at + SETUP_PERIOD)
-    entries = audit.list_entries_since(context.tx, context.group.id, (MemberAudit.INVITATION_ACCEPTED,), since)
+    entries = audit_queries.list_entries_since(context.tx, context.group.id, (MemberAudit.INVITATION_ACCEPTED,), since)
     accepted = [entry.actor_number for entry in entries if entry.actor_number and entry.created_at <= context.until]
     changed = memberships.list_joined_or_left_since(context.tx, context.group.id, since, accepted)
     latest = {member.participant_number: member for member in changed}.values()
@@ -67,9 +67,13 @@ def list_moves(context: SummaryContext[UnitOfWork]) -> Iterator[SummaryItem]:
     """Yield the moves that were made, announced or declined in the period. Outsiders see no names."""
     group_id = context.group.id
     kinds = (MemberAudit.MOVED, MemberAudit.MOVE_ANNOUNCED, MemberAudit.MOVE_DECLINED)
-    for entry in audit.list_entries_since(context.tx, group_id, kinds, max(context.since, context.visible_since)):
+    for entry in audit_queries.list_entries_since(
+        context.tx, group_id, kinds, max(context.since, context.visible_since)
+    ):
         facts = parse_facts(entry.body)
         name: LazyText = Text("A member")
         if not context.is_for_outsider:
-            name = format_name_or_placeholder(audit.get_participant_name(context.tx, group_id, facts["participant"]))
+            name = format_name_or_placeholder(
+                audit_queries.get_participant_name(context.tx, group_id, facts["participant"])
+            )
         yield SummaryItem(entry.created_at, move_views.format_logged_move(entry.kind, name, facts["from"], facts["to"]))

@@ -25,7 +25,7 @@ from commands.digests.notifications.issues import format_reader_title, render_di
 from commands.digests.selectors.content import collect_digest
 from commands.digests.selectors.schedules import get_reader_timezone
 from commands.digests.views import format_public_subject
-from storage import audit
+from storage import audit_queries
 from storage.account import delivery_log, notifications
 from storage.account.notifications import NotificationSettings
 from storage.audit_kinds import DigestAudit
@@ -120,8 +120,10 @@ def _predates_schedule(ctx: Context, schedule: DigestSchedule, end: datetime) ->
     key = _make_key(schedule.group_id, end)
     if any(item.entity_key == key for item in notifications.list_notified_items(ctx.tx, ctx.person_id)):
         return False
-    changes = audit.list_entries_since(ctx.tx, schedule.group_id, [DigestAudit.SCHEDULED], end)
-    return any(audit.get_facts(ctx.tx, change.group_id, change.seq)["to"] == schedule.audience for change in changes)
+    changes = audit_queries.list_entries_since(ctx.tx, schedule.group_id, [DigestAudit.SCHEDULED], end)
+    return any(
+        audit_queries.get_facts(ctx.tx, change.group_id, change.seq)["to"] == schedule.audience for change in changes
+    )
 
 
 def _find_local_period_start(

@@ -9,7 +9,7 @@ from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.governance.audit import selectors, views
 from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
-from storage import audit
+from storage import audit_queries, audit_tables
 from storage.services.integrity_checks import CheckPendingError
 
 router = CommandRouter()
@@ -28,18 +28,18 @@ def show_audit_log(ctx: Context, command: ShowAuditLog) -> Reply:
     """
     subject = command.subject.upper()
     before = command.before or 2**31 - 1
-    entries = audit.list_latest_entries(ctx.tx, ctx.group.id, subject, before, PAGE_SIZE + 1)
+    entries = audit_queries.list_latest_entries(ctx.tx, ctx.group.id, subject, before, PAGE_SIZE + 1)
     if not entries:
         if subject:
             raise not_found_error(Text("The audit log has no entries for {subject}.", subject=command.subject))
         raise not_found_error(Text("The audit log has no entries before entry {before}.", before=before))
-    names = audit.get_participant_names(ctx.tx, ctx.group.id)
+    names = audit_queries.get_participant_names(ctx.tx, ctx.group.id)
     lines = [_format_line(ctx, entry, names) for entry in entries[:PAGE_SIZE]]
     next_before = entries[PAGE_SIZE - 1].seq if len(entries) > PAGE_SIZE else None
     return Reply(views.render_entries(ctx.group, lines, subject, next_before))
 
 
-def _format_line(ctx: Context, entry: audit.AuditEntry, names: dict[ParticipantNumber, str]) -> LazyText:
+def _format_line(ctx: Context, entry: audit_tables.AuditEntry, names: dict[ParticipantNumber, str]) -> LazyText:
     actor, action = selectors.describe_entry(ctx, entry, names)
     subject = views.format_subject(entry.subject, names)
     return views.format_entry(entry.seq, actor, action, None if subject == actor else subject, entry.created_at)
@@ -67,7 +67,7 @@ def verify_audit_log(ctx: Context, command: VerifyAuditLog) -> Reply:
     assert check.report is not None
     if checkpoint is None or not check.report.is_verified:
         return Reply(views.render_verification(check.report, check.reused_from, export_url=_get_export_url(ctx)))
-    entry = audit.find_by_hash(ctx.tx, ctx.group.id, checkpoint.hash)
+    entry = audit_queries.find_by_hash(ctx.tx, ctx.group.id, checkpoint.hash)
     if entry is None:
         raise not_found_error(
             Text(

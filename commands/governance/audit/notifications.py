@@ -6,7 +6,7 @@ from bot.contracts.interactions import MessageContent
 from bot.domain.audit_chain import parse_facts
 from bot.framework.context import MessageContext
 from commands.governance.audit import views
-from storage import audit
+from storage import audit_queries
 from storage.integrations import recipients
 from storage.members import people
 from storage.polls import polls
@@ -20,7 +20,7 @@ def render_restore_notice(context: MessageContext[UnitOfWork]) -> MessageContent
     """
     group_id, _, seq = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
-    (entry,) = audit.list_latest_entries(context.tx, group.id, before=int(seq) + 1, limit=1)
+    (entry,) = audit_queries.list_latest_entries(context.tx, group.id, before=int(seq) + 1, limit=1)
     since = datetime.fromisoformat(parse_facts(entry.body)["since"])
     has_paused = bool(recipients.list_paused(context.tx, group, context.now))
     return MessageContent(

@@ -16,7 +16,7 @@ from commands.common.context import Context
 from commands.governance.audit import schemas, selectors, views
 from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
 from commands.governance.audit.schemas import AuditEntry, HashStatus
-from storage import audit
+from storage import audit_queries, audit_tables
 from storage.audit_kinds import ActionItemAudit
 from storage.services.integrity_checks import CheckPendingError
 from storage.session import UnitOfWork
@@ -30,7 +30,7 @@ MAX_SCANNED_ENTRIES: Final = 200
 
 def list_entries(ctx: Context, command: ShowAuditLog, filters: schemas.AuditFilters) -> CursorPage[AuditEntry]:
     """List the entries of the audit log, newest first. Only members may."""
-    rows = audit.list_latest_entries(
+    rows = audit_queries.list_latest_entries(
         ctx.tx, ctx.group.id, filters.search.strip().upper(), filters.cursor or 2**31 - 1, PAGE_SIZE + 1
     )
     return CursorPage[AuditEntry].from_items(_to_schemas(ctx, rows), lambda entry: entry.id)
@@ -73,7 +73,7 @@ def get_verification(
 
 def _look_up_hash(ctx: Context, text: str) -> schemas.HashLookup:
     checkpoint = audit_export.parse_checkpoint(text)
-    if checkpoint and (entry := audit.find_by_hash(ctx.tx, ctx.group.id, checkpoint.hash)):
+    if checkpoint and (entry := audit_queries.find_by_hash(ctx.tx, ctx.group.id, checkpoint.hash)):
         return schemas.HashLookup(status=HashStatus.FOUND, entry_id=entry.seq, created_at=entry.created_at)
     status = HashStatus.NOT_FOUND if checkpoint else HashStatus.INCOMPLETE
     return schemas.HashLookup(status=status, entry_id=None, created_at=None)
@@ -83,10 +83,10 @@ def _list_public_entries(ctx: Context) -> list[AuditEntry]:
     """List the latest entries that are exported or anonymous, and that concern an entity with a public page."""
     prefixes = _list_page_prefixes(ctx)
     kinds = ctx.registry.audit.public_acts.keys() | ctx.registry.audit.anonymous_kinds
-    undone = audit.get_undone_numbers(ctx.tx, ctx.group.id)
+    undone = audit_queries.get_undone_numbers(ctx.tx, ctx.group.id)
     rows = [
         row
-        for row in audit.list_latest_entries(ctx.tx, ctx.group.id, limit=MAX_SCANNED_ENTRIES)
+        for row in audit_queries.list_latest_entries(ctx.tx, ctx.group.id, limit=MAX_SCANNED_ENTRIES)
         if row.seq not in undone
         and row.kind in kinds
         # A series adds its next action item as its owner's day ends, which would show their time zone.
@@ -111,14 +111,14 @@ def _find_visible_entity(ctx: Context, lookup: EntityLookup[UnitOfWork], short_i
     return entity if is_entity_visible(ctx, lookup.kind, entity) else None
 
 
-def _to_schemas(ctx: Context, rows: Sequence[audit.AuditEntry]) -> list[AuditEntry]:
-    names = audit.get_participant_names(ctx.tx, ctx.group.id)
+def _to_schemas(ctx: Context, rows: Sequence[audit_tables.AuditEntry]) -> list[AuditEntry]:
+    names = audit_queries.get_participant_names(ctx.tx, ctx.group.id)
     prefixes = _list_page_prefixes(ctx)
     lookups = {lookup.short_id_prefix: lookup for lookup in ctx.registry.entities.values()}
     short_ids = {row.subject for row in rows if row.subject.startswith(prefixes) and row.subject[0] in lookups}
     entities = {short_id: _find_visible_entity(ctx, lookups[short_id[0]], short_id) for short_id in short_ids}
 
-    def convert(row: audit.AuditEntry) -> AuditEntry:
+    def convert(row: audit_tables.AuditEntry) -> AuditEntry:
         actor, action = selectors.describe_entry(ctx, row, names)
         subject = views.format_subject(row.subject, names)
         entity = entities.get(row.subject)

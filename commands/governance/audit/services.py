@@ -7,7 +7,7 @@ from bot.domain.audit_chain import parse_facts
 from bot.domain.members import GroupStatus
 from bot.framework.events import DatabaseRestored
 from commands.common.context import Context
-from storage import audit
+from storage import audit, audit_queries
 from storage.account import planner_jobs
 from storage.audit_kinds import LogAudit
 from storage.db import short_ids
@@ -29,7 +29,7 @@ def record_backup_restore(ctx: Context, since: datetime) -> None:
     tx = ctx.tx
     group = ctx.group
     facts = {"since": audit_chain.format_timestamp(since)}
-    entry = audit.find_latest_of_kind(tx, group.id, "", LogAudit.BACKUP_RESTORED)
+    entry = audit_queries.find_latest_of_kind(tx, group.id, "", LogAudit.BACKUP_RESTORED)
     if entry is not None and parse_facts(entry.body) == facts:
         return
     audit.append_entry(tx, group.id, LogAudit.BACKUP_RESTORED, ctx.now, actor=None, facts=facts)
@@ -46,7 +46,7 @@ def announce_backup_restore(ctx: Context) -> None:
     """
     tx = ctx.tx
     group = ctx.group
-    entry = audit.find_latest_of_kind(tx, group.id, "", LogAudit.BACKUP_RESTORED)
+    entry = audit_queries.find_latest_of_kind(tx, group.id, "", LogAudit.BACKUP_RESTORED)
     if entry is not None and group.status is not GroupStatus.CLOSED:
         for channel in groups.list_channel_addresses(tx, group.id):
             # The cards may show lost changes.

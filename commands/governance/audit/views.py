@@ -15,7 +15,7 @@ from bot.ids import ParticipantNumber
 from bot.rendering.phrases import join_lines
 from commands.community.account.commands import ShowInbox
 from commands.governance.audit.commands import ShowAuditLog, VerifyAuditLog
-from storage.audit import AuditEntry
+from storage.audit_tables import AuditEntry
 
 MAX_DIFFERENCES_IN_CHAT = 15
 

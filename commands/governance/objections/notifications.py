@@ -8,7 +8,7 @@ from commands.common.context import Context
 from commands.governance.objections.views import cards, discussion, public_comments
 from commands.polls.domain.consensus import CONSENSUS_METHODS
 from commands.polls.selectors import versions
-from storage import audit
+from storage import audit_queries
 from storage.account import change_notices
 from storage.audit_kinds import PollAudit
 from storage.objections import comments, objections
@@ -76,7 +76,7 @@ def list_edited_proposal_inbox_items(ctx: Context) -> Iterable[InboxItem]:
 
 def _is_edited_since(tx: UnitOfWork, objection: Objection) -> bool:
     """Return whether the poll has been edited since the objection was raised."""
-    edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll.short_id, PollAudit.EDITED)
+    edited = audit_queries.find_latest_of_kind(tx, objection.group_id, objection.poll.short_id, PollAudit.EDITED)
     return edited is not None and edited.seq > objection.text_seq
 
 

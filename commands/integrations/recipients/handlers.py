@@ -12,7 +12,7 @@ from commands.integrations.recipients.notifications import (
     make_resume_and_remove_buttons,
 )
 from commands.integrations.recipients.selectors import format_recipient_label
-from storage import audit
+from storage import audit, audit_queries
 from storage.audit_kinds import RecipientAudit
 from storage.integrations import recipients, webhooks
 from storage.integrations.recipients import RecipientKind
@@ -34,7 +34,7 @@ def show_external_recipients(ctx: Context, command: ListRecipients) -> Reply:
             )
         else:
             assert recipient.owner_number is not None, "a recipient without an owner is paused"
-            owner = audit.get_participant_name(tx, group.id, recipient.owner_number)
+            owner = audit_queries.get_participant_name(tx, group.id, recipient.owner_number)
             text = Text(
                 "{recipient}: active, set up by {name}.",
                 recipient=format_recipient_label(recipient),

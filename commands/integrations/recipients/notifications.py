@@ -13,7 +13,7 @@ from commands.community.groups.commands import ManageChannels
 from commands.integrations.recipients import selectors
 from commands.integrations.recipients.commands import ListRecipients, ResumeRecipient
 from commands.integrations.webhooks.commands import RemoveWebhook
-from storage import audit
+from storage import audit_queries
 from storage.groups import groups
 from storage.integrations import recipients
 from storage.integrations.recipients import ExternalRecipient, RecipientKind
@@ -29,7 +29,7 @@ def explain_why_recipient_is_paused(tx: UnitOfWork, group_id: int, recipient: Ex
             "{recipient}: paused as a precaution because Convenor was restored from a backup. Resume delivery?",
             recipient=label,
         )
-    name = audit.get_participant_name(tx, group_id, recipient.owner_number)
+    name = audit_queries.get_participant_name(tx, group_id, recipient.owner_number)
     if (owner := memberships.find_by_number(tx, group_id, recipient.owner_number)) and owner.is_active:
         return Text(
             "{recipient}: paused while {name}, who set it up, was out of the group. Resume delivery?",

@@ -13,7 +13,7 @@ from commands.common.context import Context
 from commands.common.offices.announcement_texts import describe_announcement
 from commands.common.offices.office_announcements import format_subject
 from commands.optional.elections import selectors, views
-from storage import audit
+from storage import audit_queries
 from storage.account.change_notices import INBOX_DISPLAY_PERIOD
 from storage.members import memberships
 from storage.offices import elections, nominations
@@ -53,7 +53,7 @@ def _list_nominations(ctx: Context, election: Election) -> Iterator[InboxItem]:
             and not (ctx.is_planning_notifications and nomination.is_nominator_told)
             and nominations.find_nominator(tx, nomination) == member.participant_number
         ):
-            nominee = audit.get_participant_name(tx, poll.group_id, nomination.nominee_number)
+            nominee = audit_queries.get_participant_name(tx, poll.group_id, nomination.nominee_number)
             key = nominations.make_refusal_key(tx, poll.key, nomination.nominee_number)
             yield views.render_refusal_inbox_item(poll, nominee, key)
 

@@ -8,7 +8,7 @@ from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.common.offices import office_holders
 from commands.common.offices.terms_of_office import is_same_title
-from storage import audit
+from storage import audit_queries
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.offices import elections, nominations
@@ -51,7 +51,7 @@ def find_own_open_nomination(ctx: Context, call: Poll) -> Nomination | None:
 
 def get_nominator_and_reason(tx: UnitOfWork, nomination: Nomination) -> tuple[str, str]:
     """Return the name of whoever made a nomination, and what they wrote. Only the nominee may see them."""
-    name = audit.get_participant_name(tx, nomination.group_id, nominations.find_nominator(tx, nomination))
+    name = audit_queries.get_participant_name(tx, nomination.group_id, nominations.find_nominator(tx, nomination))
     return name, nominations.get_reason(tx, nomination)
 
 

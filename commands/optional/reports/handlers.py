@@ -13,7 +13,7 @@ from commands.common.context import Context
 from commands.optional.reports import selectors, views
 from commands.optional.reports.commands import ShowReport
 from commands.optional.reports.selectors import ReportContext
-from storage import audit
+from storage import audit_queries
 from storage.groups import groups
 
 router = CommandRouter()
@@ -55,5 +55,5 @@ def _render_sections_for_members(ctx: Context, context: ReportContext) -> Iterab
         yield views.render_stakeholder_balance_table(names, shares)
         yield Footnote(Text("Members without a stakeholder group are left out of these shares."))
     if acts := selectors.list_privileged_acts(context):
-        participants = audit.get_participant_names(ctx.tx, ctx.group.id)
+        participants = audit_queries.get_participant_names(ctx.tx, ctx.group.id)
         yield from views.render_privileged_acts(acts, participants, ctx.registry.audit.descriptions)

@@ -13,16 +13,16 @@ from commands.polls.domain.details import RecordState
 from commands.polls.selectors.standing import get_standing
 from commands.polls.views.requests import make_poll_item
 from commands.polls.views.standing import describe_standing
-from storage import audit
+from storage import audit_queries, audit_tables
 from storage.audit_kinds import PollAudit
 from storage.polls.polls import Poll
 
 _CORRECTED: Final = Text("The attendance list has been corrected.")
 
 
-def _find_removal(ctx: Context, record: Poll) -> audit.AuditEntry | None:
+def _find_removal(ctx: Context, record: Poll) -> audit_tables.AuditEntry | None:
     """Return the latest removal from a record's list. An edit since then has told everybody by itself."""
-    entry = audit.find_latest_of_kind(ctx.tx, record.group_id, record.short_id, PollAudit.ATTENDEES_REMOVED)
+    entry = audit_queries.find_latest_of_kind(ctx.tx, record.group_id, record.short_id, PollAudit.ATTENDEES_REMOVED)
     return entry if entry and not (record.edited_at and record.edited_at > entry.created_at) else None
 
 

@@ -14,8 +14,8 @@ from commands.polls.domain.time_slots import OfferedTime, parse_offered_time
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.views.chosen_time import get_event_policy, make_calendar_event
 from storage.account import planner_jobs
-from storage.audit import find_actor_number
 from storage.audit_kinds import PollAudit
+from storage.audit_queries import find_actor_number
 from storage.groups.tables import Participant
 from storage.polls import ballots, polls
 from storage.polls.polls import Poll

@@ -13,7 +13,7 @@ from commands.polls.selectors.reach import list_last_call_groups
 from commands.polls.selectors.records import list_awaited_confirmers
 from commands.polls.selectors.seats import is_kept_from_seat, is_left_to_colleagues, is_succeeded
 from commands.polls.selectors.versions import find_change_since_vote
-from storage.audit import get_participant_name
+from storage.audit_queries import get_participant_name
 from storage.members import people
 from storage.polls import participation, poll_changes
 from storage.polls.polls import Poll

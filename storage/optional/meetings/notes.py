@@ -9,7 +9,7 @@ from sqlalchemy.orm import aliased
 from sqlmodel import Field, col, select
 
 from bot.ids import ParticipantNumber
-from storage.audit import AuditEntry, make_personal_text_expression
+from storage.audit_tables import AuditEntry, make_personal_text_expression
 from storage.db.base import Model, OnUndo
 from storage.db.session import Session
 from storage.members.memberships import make_participant_name_expression

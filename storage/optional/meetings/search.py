@@ -6,7 +6,7 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from storage.audit import AuditEntry, make_personal_text_expression
+from storage.audit_tables import AuditEntry, make_personal_text_expression
 from storage.db.session import Session
 from storage.members.memberships import make_participant_name_expression
 from storage.optional.meetings.agenda_items import AgendaItem

@@ -15,7 +15,7 @@ from adapters.web.services.pages import PublicPages
 from bot.domain.audit_chain import parse_facts
 from bot.domain.audit_export import compare_with_older_log, parse_audit_file
 from bot.framework.params import CustomParam, ListParam, LongTextParam, PersonParam, TextParam
-from storage.audit import AuditEntry
+from storage.audit_tables import AuditEntry
 from storage.polls.polls import Poll
 from tests.support.harness import World
 from tests.support.web.site import Site, fetch_public_page

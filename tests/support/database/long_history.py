@@ -11,7 +11,7 @@ import sqlalchemy as sa
 
 from storage.account.change_notices import ChangeNotice
 from storage.account.notifications import NotifiedItem
-from storage.audit import AuditEntry
+from storage.audit_tables import AuditEntry
 from storage.db.base import UtcDateTime, get_table
 from storage.db.registry import metadata
 from storage.engine.outbox import OutboxEntry

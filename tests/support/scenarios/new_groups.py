@@ -2,7 +2,7 @@
 
 from adapters.console.simulation import MAIN_CHANNEL, make_console_channel
 from bot.domain.members import GroupStatus, JoinPolicy
-from storage import audit
+from storage import audit_queries, audit_tables
 from storage.groups import groups
 from storage.members import memberships
 from storage.members.memberships import Member
@@ -40,6 +40,6 @@ async def read_memberships(world: World) -> dict[str, Member]:
     )
 
 
-def list_audit_entries(tx: UnitOfWork) -> list[audit.AuditEntry]:
+def list_audit_entries(tx: UnitOfWork) -> list[audit_tables.AuditEntry]:
     """List the audit entries of the group in `#main`."""
-    return list(audit.iter_entries(tx, get_main_group_id(tx)))
+    return list(audit_queries.iter_entries(tx, get_main_group_id(tx)))

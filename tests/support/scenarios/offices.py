@@ -4,7 +4,7 @@ from datetime import timedelta
 
 from bot.domain.members import Role
 from commands.common.offices import office_holders
-from storage import audit
+from storage import audit_queries
 from storage.polls import polls, voter_rolls
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, Expectation, InteractionResult, World
@@ -59,7 +59,7 @@ async def list_roll(world: World, poll: str) -> set[str]:
     def query(tx: UnitOfWork) -> set[str]:
         stored_poll = polls.find_by_number(tx, get_main_group_id(tx), int(poll.removeprefix("P-")))
         assert stored_poll is not None
-        names = audit.get_participant_names(tx, stored_poll.group_id)
+        names = audit_queries.get_participant_names(tx, stored_poll.group_id)
         return {names[n] for *_, numbers in voter_rolls.list_roll_sections(tx, stored_poll.id) for n in numbers}
 
     return await world.read_db(query)

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from bot.contracts.interactions import Reply, Response
-from storage import audit
+from storage import audit, audit_queries
 from storage.session import UnitOfWork
 from tests.support.chat.platform_limits import check_blocks
 from tests.support.harness import Actor, World
@@ -31,7 +31,7 @@ async def list_audit_kinds(world: World, subject: str = "") -> list[str]:
     """List the kinds of the first group's audit entries, optionally only those about one short id."""
 
     def query(tx: UnitOfWork) -> list[str]:
-        return [entry.kind for entry in audit.iter_entries(tx, 1) if subject in ("", entry.subject)]
+        return [entry.kind for entry in audit_queries.iter_entries(tx, 1) if subject in ("", entry.subject)]
 
     return await world.read_db(query)
 
@@ -40,9 +40,10 @@ async def list_audit_facts(world: World, kind: str) -> list[dict[str, object]]:
     """List the facts of the first group's audit entries of one kind, including members-only facts."""
 
     def query(tx: UnitOfWork) -> list[dict[str, object]]:
-        matching = [entry for entry in audit.iter_entries(tx, 1) if entry.kind == kind]
+        matching = [entry for entry in audit_queries.iter_entries(tx, 1) if entry.kind == kind]
         private_facts = [
-            audit.find_personal_value(tx, 1, entry.seq, audit.MEMBERS_ONLY_FACTS_FIELD) or "{}" for entry in matching
+            audit_queries.find_personal_value(tx, 1, entry.seq, audit.MEMBERS_ONLY_FACTS_FIELD) or "{}"
+            for entry in matching
         ]
         return [
             json.loads(entry.body).get("facts", {}) | json.loads(for_members)

@@ -12,7 +12,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.contracts.interactions import Reply, Request, RequestSource
 from bot.framework.params import EntityParam
 from bot.rendering.plain_text import list_numbered_buttons, render_plain_reply
-from storage.audit import AuditEntry
+from storage.audit_tables import AuditEntry
 from tests.support.harness import World
 from tests.support.web.page_crawl import list_page_paths
 from tests.support.web.site import Site, fetch_public_page

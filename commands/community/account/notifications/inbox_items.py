@@ -10,7 +10,7 @@ from commands.common.audit_labels import get_entry_label
 from commands.common.context import Context
 from commands.common.offices.announcement_texts import describe_announcement
 from commands.community.account.views import inbox
-from storage import audit
+from storage import audit_queries
 from storage.account import change_notices, notifications
 from storage.account.change_notices import ChangeNotice
 from storage.audit_kinds import ActionItemAudit
@@ -42,7 +42,7 @@ def list_change_notice_items(ctx: Context) -> Iterable[InboxItem]:
 
 def _name_lost_assignee(ctx: Context, notice: ChangeNotice, item: InboxItem) -> InboxItem:
     """Say who has declined an action item or left. The entry's actor may be whoever removed them."""
-    facts = audit.get_facts(ctx.tx, notice.group_id, notice.entry.seq)
+    facts = audit_queries.get_facts(ctx.tx, notice.group_id, notice.entry.seq)
     number = min(set(facts["from"]) - set(facts["to"]) or facts["from"])  # It may have returned to the same person.
     former = memberships.get_participant(ctx.tx, notice.group_id, number)
     has_left = not former.is_active_since(notice.created_at)

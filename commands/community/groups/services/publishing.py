@@ -25,7 +25,7 @@ from commands.common.audit_log import log_group_event
 from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.community.groups.commands import DESCRIPTION_LABEL, UpdateGroupSettings
-from storage import audit
+from storage import audit_queries
 from storage.audit_kinds import GroupAudit
 from storage.groups import groups
 
@@ -46,7 +46,7 @@ def list_carried_texts(ctx: Context) -> list[LastingText]:
         for lasting in list_texts(ctx.tx, group.id, ctx.now)
     ]
     if group.public_from is not None:
-        private = audit.get_private_short_ids(ctx.tx, group.id, group.public_from)
+        private = audit_queries.get_private_short_ids(ctx.tx, group.id, group.public_from)
         return [lasting for lasting in found if (lasting.first_short_id or lasting.short_id) in private]
     if description := groups.get_group_row(ctx.tx, group.id).description:
         edit = button_for(Text("Edit"), UpdateGroupSettings, group.id, open_form=True)

@@ -15,7 +15,7 @@ from commands.optional.meetings.domain.minutes_document import MinutesDocument, 
 from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, PLACEHOLDER_PREFIX, deserialize_minutes
 from commands.optional.meetings.views import cards
 from commands.optional.meetings.views.minutes_text import ApprovedVersion
-from storage import audit
+from storage import audit_queries
 from storage.optional.meetings import minutes as stored_minutes
 from storage.optional.meetings.meetings import Meeting
 from storage.session import UnitOfWork
@@ -47,8 +47,10 @@ def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocum
     def look_up(placeholder: str) -> TextArg:
         field, _, number = placeholder.removeprefix(PLACEHOLDER_PREFIX).partition(" ")
         if field == PARTICIPANT_FIELD:
-            return audit.get_participant_name(tx, meeting.group_id, ParticipantNumber(int(number))) or Text("Someone")
-        return audit.find_personal_value(tx, meeting.group_id, int(number), field) or Text("(text erased)")
+            return audit_queries.get_participant_name(tx, meeting.group_id, ParticipantNumber(int(number))) or Text(
+                "Someone"
+            )
+        return audit_queries.find_personal_value(tx, meeting.group_id, int(number), field) or Text("(text erased)")
 
     return deserialize_minutes(stored).map_args(
         lambda arg: look_up(arg) if isinstance(arg, str) and arg.startswith(PLACEHOLDER_PREFIX) else arg

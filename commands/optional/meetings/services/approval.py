@@ -16,7 +16,7 @@ from commands.optional.meetings.domain.minutes_document import MinutesDocument, 
 from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, make_placeholder
 from commands.optional.meetings.selectors import minutes
 from commands.optional.meetings.selectors.approved_minutes import read_document
-from storage import audit
+from storage import audit, audit_queries
 from storage.engine.scheduled_jobs import JobType
 from storage.members import people
 from storage.optional.audit_kinds import MeetingAudit
@@ -133,10 +133,10 @@ def _store_documents(
         if item.text_seq:
             placeholders[item.text] = make_placeholder("text", item.text_seq)
     assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
-    for personal in audit.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
+    for personal in audit_queries.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
         if personal.value in texts:
             placeholders[personal.value] = make_placeholder(personal.field, personal.seq)
-    names = audit.get_participant_names(tx, meeting.group_id)
+    names = audit_queries.get_participant_names(tx, meeting.group_id)
     attendees = [row.participant_number for row in meetings.list_attendance(tx, meeting.id)]
     officers = filter(None, (meeting.chair_number, meeting.note_taker_number))
     placeholders |= {  # Of two namesakes, the one on the attendance list is meant.

@@ -30,7 +30,7 @@ from commands.polls.permissions.editing import require_can_reword
 from commands.polls.selectors.attendees import list_names
 from commands.polls.services.editing.attendance import remove_attendees
 from commands.polls.services.editing.records import add_attendees
-from storage import audit
+from storage import audit_queries
 from storage.account import change_notices
 from storage.db.saved_rows import keep_after_undo
 from storage.members import memberships
@@ -167,7 +167,7 @@ def _report_final_records(ctx: Context, meeting: Meeting, removed: Collection[Pa
         if all(later.state == PollStatus.CANCELLED for later in polls.list_corrections(ctx.tx, poll.group_id, poll.id))
     ]
     kinds = MeetingAudit.MISSED, MeetingAudit.ATTENDEE_REMOVED
-    entries = (audit.find_latest_of_kind(ctx.tx, meeting.group_id, meeting.short_id, kind) for kind in kinds)
+    entries = (audit_queries.find_latest_of_kind(ctx.tx, meeting.group_id, meeting.short_id, kind) for kind in kinds)
     if not records or not (seq := max((entry.seq for entry in entries if entry), default=0)):
         return []
     change_notices.add_change_notice(

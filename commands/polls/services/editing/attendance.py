@@ -28,7 +28,7 @@ from commands.polls.selectors.standing import get_standing
 from commands.polls.services.audit_log import log_poll_event
 from commands.polls.services.editing.deadlines import TIME_OPEN_AFTER_LATE_OBJECTION, keep_open_for
 from commands.polls.services.notices import list_proposer_ids
-from storage import audit
+from storage import audit_queries
 from storage.account import planner_jobs
 from storage.audit_kinds import PollAudit
 from storage.objections import objections
@@ -142,7 +142,7 @@ def withdraw_record(ctx: Context, poll: Poll) -> Reply:
         CommandError: Somebody has responded to it, or it has ended.
     """
     (undo,) = undo_buttons_for(partial(CancelPoll, poll=poll), poll.group_id, UndoGuard.ITEM)
-    posting = audit.list_standing_entries(ctx.tx, poll.group_id, 0, [poll.short_id])[0]
+    posting = audit_queries.list_standing_entries(ctx.tx, poll.group_id, 0, [poll.short_id])[0]
     return ctx.invoke_button(mark_button(undo, posting.seq))
 
 

@@ -7,7 +7,7 @@ import pytest
 from bot.contracts.interactions import Form
 from bot.domain.members import Role
 from bot.ids import ParticipantNumber
-from storage import audit
+from storage import audit_queries
 from storage.audit_kinds import ElectionAudit
 from storage.members import memberships
 from tests.support.harness import Actor, Expectation, InteractionResult, World
@@ -438,6 +438,6 @@ async def test_platform_role_does_not_keep_a_replaced_holder_in_office(
     member = await world.read_db(lambda tx: memberships.find_by_number(tx, 1, ParticipantNumber(2)))
     assert member is not None
     assert (member.name, member.effective_role) == ("ben", Role.MEMBER)
-    entries = await world.read_db(lambda tx: list(audit.iter_entries(tx, 1, 0)))
+    entries = await world.read_db(lambda tx: list(audit_queries.iter_entries(tx, 1, 0)))
     (ending,) = (entry for entry in entries if entry.kind == ElectionAudit.TERM_ENDED)
-    assert (await world.read_db(lambda tx: audit.get_facts(tx, 1, ending.seq)))["role"] == Role.MEMBER
+    assert (await world.read_db(lambda tx: audit_queries.get_facts(tx, 1, ending.seq)))["role"] == Role.MEMBER

@@ -28,9 +28,9 @@ from bot.framework.signature import GROUP_PARAM, SKIP_CONFIRMATION_PARAM, Comman
 from bot.ids import ParticipantNumber, PersonId
 from commands.common.offices import office_holders
 from commands.common.offices.terms_of_office import Office
-from storage import audit
-from storage.audit import AuditEntry
+from storage import audit_queries
 from storage.audit_kinds import GroupAudit
+from storage.audit_tables import AuditEntry
 from storage.charters import charters
 from storage.decisions import decisions
 from storage.decisions.decisions import DecisionStatus
@@ -158,7 +158,7 @@ def read_group_state(tx: UnitOfWork, now: datetime) -> GroupState:
         short_id: frozenset(n for *_, numbers in voter_rolls.list_roll_sections(tx, poll.id) for n in numbers)
         for short_id, poll in pending.items()
     }
-    (newest,), (entry,) = polls.list_polls(tx, 1, None, 1), audit.list_latest_entries(tx, 1, limit=1)
+    (newest,), (entry,) = polls.list_polls(tx, 1, None, 1), audit_queries.list_latest_entries(tx, 1, limit=1)
     current = {membership.person_id: membership for membership in memberships.list_current(tx, 1)}
     decision = decisions.find_by_number(tx, 1, 1)
     return GroupState(
@@ -448,7 +448,7 @@ class AttackHistory:
         if self.state.last_entry > before.last_entry or not name or result.error_code is ErrorCode.INTERNAL_ERROR:
             self.log.append(f"{name}: {line}")
         assert result.error_code is not ErrorCode.INTERNAL_ERROR, self.explain("The bot failed.")
-        entries = await self.world.read_db(lambda tx: list(audit.iter_entries(tx, 1, before.last_entry)))
+        entries = await self.world.read_db(lambda tx: list(audit_queries.iter_entries(tx, 1, before.last_entry)))
         if name == HOLDER and any(entry.kind in ("office.resigned", "member.left") for entry in entries):
             self.has_resigned = True
         by_vote = any(entry.kind in ("office.changed_by_vote", "election.seat_assigned") for entry in entries)

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 import pytest
 import sqlalchemy as sa
 
-from storage import audit
+from storage import audit_queries
 from storage.db.database import Database
 from storage.services import integrity_checks
 from storage.services.integrity_checks import CheckPendingError, IntegrityCheck
@@ -40,7 +40,7 @@ async def create_long_log(world: World) -> int:
     await world.advance(days=3)
     await ana.send('/poll "Raise the fee?" closes:"in 20 days"')
     await ana.send("/vote P-1 yes")
-    return await world.read_db(lambda tx: audit.count_entries(tx, 1))
+    return await world.read_db(lambda tx: audit_queries.count_entries(tx, 1))
 
 
 def is_comparison(statement: str) -> bool:
@@ -87,7 +87,7 @@ async def get_address(site: Site) -> str:
 
 async def test_page_claims_nothing_until_the_check_has_finished(site: Site) -> None:
     count = await create_long_log(site.world)
-    query = f"hash={await site.world.read_db(lambda tx: audit.find_entry_hash(tx, 1, 1))}"
+    query = f"hash={await site.world.read_db(lambda tx: audit_queries.find_entry_hash(tx, 1, 1))}"
 
     first = await read_page(site, query)
     assert f"The audit log is being checked. Entries checked: 0 of {count}." in first

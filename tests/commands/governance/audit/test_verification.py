@@ -17,7 +17,7 @@ from bot.app import check
 from bot.app.restore import restore_backup
 from bot.rendering.audit_report import format_failed_reports, format_problems
 from commands.polls.services.vote_invalidation import compute_text_versions
-from storage import audit
+from storage import audit, audit_queries
 from storage.audit_kinds import LogAudit, PollAudit
 from storage.db import base, row_changes
 from storage.db.base import get_table, list_columns
@@ -337,7 +337,7 @@ async def test_change_without_an_entry_gets_one(world: World) -> None:
     await world.app.store.write(lambda tx: row_changes.update_rows(tx, Membership, can_vote=True))
     assert LogAudit.ROWS_CHANGED not in await list_audit_kinds(world), "nothing changed"
     await world.app.store.write(lambda tx: row_changes.update_rows(tx, Membership, can_vote=False))
-    (entry,) = await world.read_db(lambda tx: audit.list_latest_entries(tx, 1, limit=1))
+    (entry,) = await world.read_db(lambda tx: audit_queries.list_latest_entries(tx, 1, limit=1))
     assert (entry.kind, entry.created_at) == (LogAudit.ROWS_CHANGED, world.now)
     await assert_verified(world)
 
@@ -375,7 +375,7 @@ async def test_erasure_verifies_and_leaves_no_way_to_guess_a_name(world: World) 
     await play_lines(world, "ben dm: /privacy erase confirmed:yes\ncleo dm: /privacy erase confirmed:yes")
     await assert_verified(world)
     assert salts.isdisjoint(await world.read_db(read_salts))
-    entries = await world.read_db(lambda tx: list(audit.iter_entries(tx, 1)))
+    entries = await world.read_db(lambda tx: list(audit_queries.iter_entries(tx, 1)))
     values = {
         value
         for entry in entries
@@ -446,7 +446,7 @@ async def test_page_names_the_differences_to_members_only(site: Site) -> None:
 
 async def test_page_confirms_a_hash_only_after_checking_its_entry(site: Site) -> None:
     await play_lines(site.world, "ana: /group create Oolong\nana: /group settings public:yes\n+3d")
-    saved_hash = await site.world.read_db(lambda tx: audit.find_entry_hash(tx, 1, 1))
+    saved_hash = await site.world.read_db(lambda tx: audit_queries.find_entry_hash(tx, 1, 1))
     member = await sign_in_as(site, "ana")
     path = f"/oolong/audit?hash={saved_hash}"
     assert "has not been altered" in (await member.get(path)).visible_text

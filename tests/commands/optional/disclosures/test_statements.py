@@ -1,7 +1,7 @@
 """A member's statement of interest is on their profile, where only members read it."""
 
 from bot.ids import ParticipantNumber
-from storage import audit
+from storage import audit_queries
 from storage.optional import disclosures
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
@@ -41,4 +41,6 @@ async def test_statement_is_erased_with_its_author(world: World) -> None:
     await ben.send('/disclose "I advise Leaf Ltd."')
     await ben.send("/privacy erase confirmed:yes")
     assert await world.read_db(lambda tx: disclosures.get_statement_text(tx, 1, ParticipantNumber(2))) == ""
-    assert "Leaf" not in await world.read_db(lambda tx: "".join(entry.body for entry in audit.iter_entries(tx, 1)))
+    assert "Leaf" not in await world.read_db(
+        lambda tx: "".join(entry.body for entry in audit_queries.iter_entries(tx, 1))
+    )

@@ -8,7 +8,7 @@ from adapters.web.services.pages import PublicPages
 from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.contracts.interactions import Form, Reply, Request, RequestSource, SystemActor
 from bot.errors import ErrorCode
-from storage import audit
+from storage import audit_queries
 from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.liaisons import BOARD, LIAISON_REQUEST_LINE, SPAM, TEAM, approve_subgroup
 from tests.support.web.site import fetch_public_page
@@ -23,7 +23,7 @@ async def read_public_page(world: World, address: str, path: str, **arguments: s
 
 async def list_liaison_entries(world: World, group_id: int) -> list[tuple[str, bool]]:
     """List the kind of each liaison entry in a group's audit log, and whether its own member made it."""
-    entries = await world.read_db(lambda tx: list(audit.iter_entries(tx, group_id)))
+    entries = await world.read_db(lambda tx: list(audit_queries.iter_entries(tx, group_id)))
     return [(entry.kind, entry.actor_number is not None) for entry in entries if entry.kind.startswith("liaison.")]
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from storage import audit
+from storage import audit_queries
 from storage.polls import agreements
 from storage.polls.polls import Poll
 from tests.support.harness import Actor, World
@@ -32,7 +32,7 @@ async def get_lists(world: World, count: int = 2) -> list[set[str]]:
     """Return those present at M-1, and then for each record."""
 
     def query(tx):
-        names = audit.get_participant_names(tx, 1)
+        names = audit_queries.get_participant_names(tx, 1)
         return [{names[n] for n in agreements.get_attendee_numbers(tx, number + 1)} for number in range(count)]
 
     return [await get_present(world), *await world.read_db(query)]
