@@ -26,7 +26,7 @@ from benchmarks.measure import FaultCounts
 from bot.addresses import AccountRef, ChannelRef
 from bot.system import SystemClock
 from storage.account import linking
-from storage.action_items import ActionItem
+from storage.action_items.tables import ActionItem
 from storage.audit_tables import AuditEntry
 from storage.db.database import Database
 from storage.engine.outbox import OutboxEntry, OutboxState

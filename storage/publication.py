@@ -8,7 +8,7 @@ from sqlmodel import col, select
 
 from bot.domain.polls.methods import VotingMethod
 from storage import audit_queries
-from storage.action_items import ActionItem
+from storage.action_items.tables import ActionItem
 from storage.db.base import format_short_id
 from storage.db.session import Session
 from storage.groups.tables import IS_COORDINATOR_CONDITION, Group, Membership

@@ -15,7 +15,7 @@ from sqlmodel import col, select
 
 from bot.domain.polls.methods import VotingMethod
 from bot.i18n import Text
-from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
+from storage.action_items.tables import ActionItem, ActionItemStatus, ProgressNote
 from storage.db.base import EPOCH, format_short_id, get_relationship
 from storage.db.session import Session
 from storage.decisions.decisions import Decision

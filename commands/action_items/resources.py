@@ -20,9 +20,10 @@ from commands.action_items import commands, domain, permissions, schemas, select
 from commands.action_items.views import cards
 from commands.action_items.views.standing import format_standing
 from commands.common.context import Context
-from storage import action_items, audit_queries
+from storage import audit_queries
 from storage.account import delivery_log
-from storage.action_items import ActionItem, ActionItemStatus
+from storage.action_items import action_counts, action_items
+from storage.action_items.tables import ActionItem, ActionItemStatus
 from storage.audit_kinds import ActionItemAudit
 from storage.members.references import get_person_refs, get_stakeholder_group_refs
 
@@ -144,14 +145,14 @@ def summarize_action_items(ctx: Context, command: commands.ListActionItems) -> s
     """Count action items, and list their assignees and labels."""
     scope = (ctx.tx, ctx.group.id, ctx.visible_since)
     membership = ctx.membership_or_none
-    counts = action_items.count_by_state(*scope)
-    open_by_assignee = action_items.count_open_by_assignee(*scope)
+    counts = action_counts.count_by_state(*scope)
+    open_by_assignee = action_counts.count_open_by_assignee(*scope)
     add = button_for(Text("New action item"), commands.AddActionItem, ctx.group.id)
     paste = cards.make_paste_button(ctx.group.id)
     can_add = membership is not None and can_use_command(ctx, get_signature(commands.AddActionItem))
     return schemas.ActionItemSummary(
         open=counts.get(ActionItemStatus.OPEN, 0),
-        overdue=action_items.count_overdue(*scope, ctx.now),
+        overdue=action_counts.count_overdue(*scope, ctx.now),
         done=counts.get(ActionItemStatus.DONE, 0),
         cancelled=counts.get(ActionItemStatus.CANCELLED, 0),
         assigned_to_viewer=open_by_assignee.get(membership.participant_number, 0) if membership else 0,

@@ -13,7 +13,8 @@ from bot.addresses import GROUP_ID_LINK_PREFIX
 from bot.domain.members import GroupStatus, Role, is_active_member
 from bot.frozen import frozen
 from bot.ids import PersonId
-from storage.action_items import SERIES_COUNT, ActionItem
+from storage.action_items.action_items import SERIES_COUNT
+from storage.action_items.tables import ActionItem
 from storage.db.session import Session
 from storage.groups.tables import (
     DEACTIVATED_MEMBERSHIP_CONDITION,

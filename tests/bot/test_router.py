@@ -9,7 +9,7 @@ from commands.action_items.commands import AddActionItem, CancelActionItem
 from commands.action_items.permissions import require_can_cancel
 from commands.common.context import Context
 from commands.reminders.permissions import require_can_edit
-from storage.action_items import ActionItem
+from storage.action_items.tables import ActionItem
 from storage.reminders import Reminder
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group

@@ -14,7 +14,7 @@ from sqlmodel import SQLModel, select
 from bot.framework.params import EntityParam
 from bot.framework.series import Reach
 from bot.framework.signature import get_signature
-from storage.action_items import ActionItem, ActionItemStatus
+from storage.action_items.tables import ActionItem, ActionItemStatus
 from storage.db.base import SerializedSeries
 from storage.optional.meetings.meetings import Meeting, MeetingStatus
 from storage.polls.polls import Poll

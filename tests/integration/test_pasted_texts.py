@@ -12,8 +12,8 @@ from bot.contracts.interactions import Form
 from bot.domain.members import Role
 from bot.i18n.catalog import list_languages, translate_text
 from bot.parse.member_lists import PastedMemberList, list_invited_stakeholders
-from storage import action_items
-from storage.action_items import ActionItemStatus
+from storage.action_items import action_items
+from storage.action_items.tables import ActionItemStatus
 from storage.session import UnitOfWork
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group

@@ -10,7 +10,7 @@ from sqlmodel import Column, col, select
 
 from bot.dates.series import Series
 from bot.framework.series import SeriesEdit
-from storage.action_items import ActionItem
+from storage.action_items.tables import ActionItem
 from storage.optional.meetings.meetings import MeetingTemplate
 from storage.polls.poll_series import PollRecurrence
 from storage.reminders import Reminder

@@ -11,7 +11,7 @@ from sqlmodel import col, func, select
 
 from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
-from storage.action_items import ActionItem
+from storage.action_items.tables import ActionItem
 from storage.optional.meetings.meetings import Meeting
 from storage.polls.polls import Poll
 from storage.reminders import Reminder

@@ -10,7 +10,8 @@ import pytest
 
 from commands.polls.selectors import projections
 from commands.polls.selectors.quorum import count_quorum_exclusions
-from storage import action_items, audit_queries
+from storage import audit_queries
+from storage.action_items import action_counts
 from storage.audit_kinds import PollAudit
 from storage.members import name_search
 from storage.objections.objections import PollObjections
@@ -77,7 +78,7 @@ async def test_entries_are_found_without_reading_the_history(world: World) -> No
         "a member's values": lambda tx: [*contributions.iter_participant_values(tx, 1, 2)],
         "a member's entries": lambda tx: contributions.list_participant_entries(tx, 1, 2),
         "a member's subjects": lambda tx: tx.exec(contributions.select_audit_subjects(1, 2)).all(),
-        "today's assignments": lambda tx: action_items.count_assigned_to_others(
+        "today's assignments": lambda tx: action_counts.count_assigned_to_others(
             tx, 1, 1, world.now + timedelta(hours=1)
         ),
     }
@@ -85,5 +86,5 @@ async def test_entries_are_found_without_reading_the_history(world: World) -> No
     items = "\n".join(f"Dan to write part {number}" for number in range(ADDED))
     await ana.send(f'/action import "{items}" confirmed:yes')
     after = {name: await count_steps(world, read) for name, read in reads.items()}
-    assert await world.read_db(lambda tx: action_items.count_assigned_to_others(tx, 1, 1, world.now)) == ADDED
+    assert await world.read_db(lambda tx: action_counts.count_assigned_to_others(tx, 1, 1, world.now)) == ADDED
     assert not {name: (before[name], after[name]) for name in before if after[name] >= before[name] + ADDED}

@@ -8,7 +8,7 @@ from commands.action_items.commands import AddProgressNote, DeleteProgressNote, 
 from commands.action_items.services import notes
 from commands.action_items.views import cards
 from commands.common.context import Context
-from storage.action_items import ActionItem
+from storage.action_items.tables import ActionItem
 
 router = CommandRouter(ActionItem)
 

@@ -10,7 +10,7 @@ from commands.common import moderation
 from commands.common.context import Context
 from storage import audit
 from storage.account import change_notices
-from storage.action_items import ActionItem, ProgressNote
+from storage.action_items.tables import ActionItem, ProgressNote
 from storage.audit_kinds import ActionItemAudit
 
 

@@ -12,9 +12,10 @@ from bot.domain.audit_chain import AuditValue
 from bot.ids import ParticipantNumber, PersonId
 from commands.action_items import domain
 from commands.common.context import Context
-from storage import action_items, audit
+from storage import audit
 from storage.account import change_notices, delivery_log, notifications, planner_jobs
-from storage.action_items import ActionAssignment, ActionItem
+from storage.action_items import action_assignments
+from storage.action_items.tables import ActionAssignment, ActionItem
 from storage.audit_kinds import ActionItemAudit
 from storage.digests import pinned_card
 from storage.engine.scheduled_jobs import JobType
@@ -132,7 +133,7 @@ def notify_of_edit(
     ctx: Context, item: ActionItem, audit_seq: int, headline: str = "", others: Collection[ParticipantNumber] = ()
 ) -> None:
     """Tell the assignees and `others` of an edit, unless their assignment is still to be sent and will include it."""
-    person_ids = set(action_items.list_assignee_person_ids(ctx.tx, item.id))
+    person_ids = set(action_assignments.list_assignee_person_ids(ctx.tx, item.id))
     person_ids.update(notifications.list_person_ids_for_participants(ctx.tx, item.group_id, others))
     person_ids -= delivery_log.get_person_ids_awaiting_announcement(ctx.tx, person_ids, item.key)
     change_notices.add_change_notice(ctx, audit_seq, item.text, person_ids, headline=headline, deadline=item.due_at)
@@ -152,5 +153,5 @@ def reschedule_reminders_and_refresh_card(ctx: Context, item: ActionItem) -> Non
     if item.series is not None and item.occurrence_at is not None and item.ended_at is None:
         REPEAT_JOB.cancel(tx, item)
         REPEAT_JOB.schedule(tx, item, max(item.occurrence_at, now))
-    planner_jobs.schedule_bulk_notification_planning(tx, action_items.list_assignee_person_ids(tx, item.id), now)
+    planner_jobs.schedule_bulk_notification_planning(tx, action_assignments.list_assignee_person_ids(tx, item.id), now)
     pinned_card.refresh_pinned_card(tx, item.group_id)

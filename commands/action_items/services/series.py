@@ -12,8 +12,8 @@ from commands.action_items import domain, permissions
 from commands.action_items.commands import CancelActionItem, EditActionItem
 from commands.action_items.services import lifecycle
 from commands.common.context import Context
-from storage import action_items
-from storage.action_items import ActionItem, ActionItemStatus
+from storage.action_items import action_items
+from storage.action_items.tables import ActionItem, ActionItemStatus
 
 
 def find_occurrence(ctx: Context, item: ActionItem) -> Occurrence | None:

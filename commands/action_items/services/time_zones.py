@@ -8,9 +8,9 @@ from bot.dates.timezones import get_timezone, is_end_of_day, move_local_time
 from bot.ids import ParticipantNumber
 from commands.action_items.services import recording
 from commands.common.context import Context
-from storage import action_items
 from storage.account import notifications
-from storage.action_items import ActionItem
+from storage.action_items import action_items
+from storage.action_items.tables import ActionItem
 from storage.members import people
 
 

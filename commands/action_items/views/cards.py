@@ -70,7 +70,7 @@ from commands.action_items.commands import (
 from commands.action_items.domain import Access, ItemSnapshot, PastedItem
 from commands.action_items.views.standing import format_standing
 from commands.common.delivery.estimates import DeliveryEstimate
-from storage.action_items import ActionItem, ActionItemStatus, ProgressNote
+from storage.action_items.tables import ActionItem, ActionItemStatus, ProgressNote
 
 _MAX_PASTED_ITEMS_IN_CHAT = 20
 _MAX_NOTES_IN_CHAT = 5

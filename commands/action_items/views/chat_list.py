@@ -22,7 +22,8 @@ from commands.action_items.commands import (
 from commands.action_items.domain import Access, ListQuery, format_assignee_numbers
 from commands.action_items.views import cards
 from commands.action_items.views.standing import format_standing
-from storage.action_items import ActionItem, OpenCounts
+from storage.action_items.action_counts import OpenCounts
+from storage.action_items.tables import ActionItem
 
 _MAX_NAMES_IN_ROW = 3
 _ROW_BREAK = Symbol(" · ", "\n")

@@ -5,7 +5,7 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field, col, func, select
 
-from storage.action_items import ActionItem, ActionItemStatus
+from storage.action_items.tables import ActionItem, ActionItemStatus
 from storage.audit_tables import IS_STANDING_CONDITION, AuditEntry
 from storage.db.base import Model, OnUndo, datetime_column, make_short_id_expression
 from storage.db.session import Session

@@ -9,7 +9,7 @@ from sqlmodel import select
 
 from adapters.web.services.pages import PublicPages
 from bot.domain.audit_export import compare_with_older_log, parse_audit_file
-from storage.action_items import ActionItem, ActionItemStatus
+from storage.action_items.tables import ActionItem, ActionItemStatus
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.optional.liaisons import LiaisonRequest, LiaisonSide, LiaisonStatus

@@ -3,7 +3,7 @@
 import pytest
 from sqlmodel import select
 
-from storage.action_items import ActionItem
+from storage.action_items.tables import ActionItem
 from storage.optional.meetings.meetings import MeetingTemplate
 from storage.reminders import Reminder
 from tests.support.scenarios.groups import create_group

@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 import pytest
 from sqlmodel import select
 
-from storage.action_items import ActionItem
+from storage.action_items.tables import ActionItem
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group
 from tests.support.web.api_client import create_api_client

@@ -16,8 +16,9 @@ from commands.polls.schemas import OutcomeTone
 from commands.polls.selectors.details import NAMED_VOTE_STATES
 from commands.polls.selectors.read_models import summarize_polls
 from commands.polls.views.labels import format_objection_author
-from storage import action_items, search
-from storage.action_items import ActionItemStatus
+from storage import search
+from storage.action_items import action_assignments
+from storage.action_items.tables import ActionItemStatus
 from storage.objections.objections import Objection
 from storage.search import Passage, PassageKind, Record
 
@@ -67,7 +68,7 @@ def _list_states(ctx: Context, records: Sequence[Record]) -> list[tuple[str, Out
     polls = search.list_polls(ctx.tx, records)
     summaries = {row.id: summary for row, summary in zip(polls, summarize_polls(ctx, polls), strict=True)}
     has_tasks = any(record.action_state is ActionItemStatus.OPEN for record in records)
-    tasks = action_items.list_with_void_decision(ctx.tx, ctx.group.id) if has_tasks else ()
+    tasks = action_assignments.list_with_void_decision(ctx.tx, ctx.group.id) if has_tasks else ()
     standings = {task.short_id: format_standing(get_visible_item(ctx, task).decision_state) for task in tasks}
     states: list[tuple[str, OutcomeTone | None]] = []
     for record in records:

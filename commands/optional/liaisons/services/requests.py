@@ -16,7 +16,7 @@ from commands.optional.liaisons import domain, permissions
 from commands.optional.liaisons.commands import ReferLiaisonRequest, RespondToLiaisonRequest
 from commands.optional.liaisons.services import transitions
 from commands.optional.liaisons.services.transitions import LiaisonRequestChanges
-from storage import action_items
+from storage.action_items import action_items
 from storage.optional import liaisons, subgroups
 from storage.optional.liaisons import LiaisonEventKind, LiaisonRequest, LiaisonSide, LiaisonStatus
 from storage.optional.subgroups import LiaisonTargetGroup

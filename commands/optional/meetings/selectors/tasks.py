@@ -5,7 +5,7 @@ from datetime import datetime
 from bot.framework.visibility import is_entity_visible
 from commands.common.context import Context
 from commands.optional.meetings.selectors.meetings import get_by_key_or_short_id
-from storage.action_items import ActionItem
+from storage.action_items.tables import ActionItem
 from storage.optional.meetings import tasks
 
 
