@@ -27,7 +27,8 @@ from bot.dates.timezones import format_due_date, get_timezone
 from bot.file_cache import CacheEntry
 from bot.framework.payloads import encode_payload
 from bot.i18n import LazyText, Plural, Text, TextArg
-from bot.i18n.catalog import format_long_date, format_short_month, get_text_direction
+from bot.i18n.formats import format_long_date, format_short_month
+from bot.i18n.languages import get_text_direction
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import ensure_full_stop, round_percent
 from bot.rendering.user_input import sanitize_text

@@ -36,8 +36,9 @@ from bot.framework.params import (
 from bot.framework.signature import CommandSignature, Param
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text, verbatim_text
-from bot.i18n.catalog import SOURCE_LANGUAGE, find_supported_language, translate_text
+from bot.i18n.catalog import SOURCE_LANGUAGE, translate_text
 from bot.i18n.input_words import translate_command_word
+from bot.i18n.languages import find_supported_language
 from bot.rendering.formatter import format_text
 from bot.rendering.truncation import truncate_text
 

@@ -21,7 +21,7 @@ from adapters.web.views.layout import FILE_TOO_LARGE, FORM_TOO_LARGE, PageLayout
 from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import find_timezone
 from bot.i18n import Text
-from bot.i18n.catalog import find_supported_language
+from bot.i18n.languages import find_supported_language
 from bot.ports.store import UnavailableError
 
 log = logging.getLogger(__name__)

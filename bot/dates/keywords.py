@@ -10,8 +10,9 @@ from functools import cache
 from typing import Final
 
 from bot.frozen import frozen
-from bot.i18n.catalog import SOURCE_LANGUAGE, fold_case_and_accents
+from bot.i18n.catalog import SOURCE_LANGUAGE
 from bot.i18n.input_words import get_input_languages, load_vocabulary, with_synonyms
+from bot.i18n.languages import fold_case_and_accents
 
 WEEKDAYS: Final = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 

@@ -15,8 +15,8 @@ from bot.dates.timezones import (
     list_timezone_names,
 )
 from bot.dates.tokenizer import normalize_phrase
-from bot.i18n.catalog import get_country_code, load_country_codes
 from bot.i18n.input_words import list_all_input_languages, use_input_languages
+from bot.i18n.languages import get_country_code, load_country_codes
 
 _MAIN_ZONE_MARKERS: Final = ("most", "mainland")
 """Words in tzdata's comments that mark a country's most populous time zones."""

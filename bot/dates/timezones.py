@@ -12,8 +12,9 @@ from bot.dates.keywords import get_date_keyword_table, normalize_keyword
 from bot.dates.times import END_OF_DAY
 from bot.dates.tokenizer import normalize_phrase
 from bot.i18n import ShortDateTime, ShortDay
-from bot.i18n.catalog import SOURCE_LANGUAGE, load_city_names
+from bot.i18n.catalog import SOURCE_LANGUAGE
 from bot.i18n.input_words import cache_per_language, get_input_languages, load_vocabulary
+from bot.i18n.languages import load_city_names
 
 _OFFSET = re.compile(r"(?P<utc>utc|gmt)?(?P<sign>[+-])(?P<h>\d\d?)(?::?(?P<m>[0-5]\d)(?::(?P<s>[0-5]\d))?)?", re.ASCII)
 _MIN_OFFSET = timedelta(hours=-12)

@@ -19,7 +19,7 @@ from bot.domain.charter_values import (
 )
 from bot.domain.polls.houses import NamedHouse, parse_house_thresholds
 from bot.frozen import frozen
-from bot.i18n.catalog import fold_case_and_accents
+from bot.i18n.languages import fold_case_and_accents
 
 PollRuleValues = Mapping[str, str | int]
 """The rules of a poll by name: {"method": "vote", "threshold": ">=2/3 of voting"}."""

@@ -13,8 +13,8 @@ from bot.framework.modules import get_unlisted_paths
 from bot.framework.permissions import can_use_command
 from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.i18n import verbatim_text
-from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import translate_command_word
+from bot.i18n.languages import fold_case_and_accents
 from bot.parse.command_finder import CommandMatch
 from bot.parse.parser import CommandParser
 from bot.ports.store import Transaction

@@ -18,7 +18,7 @@ from bot.framework import error_replies
 from bot.framework.buttons import make_details_button
 from bot.framework.delivery_status import add_delivery_status
 from bot.framework.permissions import drop_refused_buttons
-from bot.i18n.catalog import find_supported_language
+from bot.i18n.languages import find_supported_language
 from bot.parse.parser import PreparedCommand
 from bot.ports.store import CommitOutcomeUnknownError, Transaction, UnavailableError
 

@@ -29,7 +29,7 @@ from bot.framework.params import (
 from bot.framework.permissions import require_permission
 from bot.framework.signature import GROUP_PARAM, CommandSignature, Param
 from bot.i18n import Code, LongDate, Text, to_text, verbatim_text
-from bot.i18n.catalog import format_weekday_date
+from bot.i18n.formats import format_weekday_date
 from bot.parse.dates import make_ambiguity_prompt, parse_instant, parse_past_day
 from bot.parse.resolver import resolve_arguments
 from bot.parse.schedule import complete_reschedule_phrase, parse_schedule, parse_schedules

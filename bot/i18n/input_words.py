@@ -14,7 +14,7 @@ from functools import cache, lru_cache, wraps
 from typing import Any, Final, override
 
 from bot.frozen import frozen
-from bot.i18n import catalog
+from bot.i18n import catalog, languages
 
 VOCABULARY_FILE: Final = "typed.toml"
 _MIN_UNACCENTED_LENGTH: Final = 3
@@ -29,7 +29,7 @@ _FALSE_MARKERS: Final = frozenset(("ate", "dias", "julio", "marco", "mars", "min
 _MAX_LEADING_WORDS: Final = 3
 """How many words at the start of a text may be a command or a poll option."""
 _WORD: Final = r"[^\W\d_]+"
-_ACCENTS: Final = {letter: catalog.fold_case_and_accents(chr(letter)) for letter in range(0xE0, 0x180)}
+_ACCENTS: Final = {letter: languages.fold_case_and_accents(chr(letter)) for letter in range(0xE0, 0x180)}
 _KEYWORD_PLACEHOLDER: Final = re.compile(r"\{([a-z][a-z ]*)\}")
 _CONTRACTIONS: Final = (
     (r"\bcan(?:'?t| not)\b", "cannot"),
@@ -89,7 +89,7 @@ def _split_variants(words: str) -> tuple[str, ...]:
     """Split a comma-separated list, adding each word's variants without accents and hyphens."""
     variants: dict[str, None] = {}
     for word in words.split(", "):
-        normalized = catalog.fold_case_and_accents(word)
+        normalized = languages.fold_case_and_accents(word)
         unaccented = (normalized, normalized.replace("-", " ")) if len(normalized) >= _MIN_UNACCENTED_LENGTH else ()
         variants |= dict.fromkeys((word, *unaccented))
     return tuple(variants)
@@ -138,7 +138,7 @@ def extend_input_languages(text: str) -> bool:
     Returns:
         Whether any language was added.
     """
-    normalized = catalog.fold_case_and_accents(text)
+    normalized = languages.fold_case_and_accents(text)
     words = (normalized, *re.findall(_WORD, normalized)[:_MAX_LEADING_WORDS])
     additional = [
         language
@@ -222,7 +222,7 @@ def cache_per_language[**P, R](max_size: int) -> Callable[[Callable[P, R]], Call
 @lru_cache(4096)
 def fold_and_expand_contractions(text: str) -> str:
     """Remove case and accents, and expand English contractions: "I can’t" becomes "i cannot"."""
-    normalized = catalog.fold_case_and_accents(text).replace("’", "'")
+    normalized = languages.fold_case_and_accents(text).replace("’", "'")
     for contraction, expansion in _CONTRACTIONS:
         normalized = re.sub(contraction, expansion, normalized)
     return normalized
@@ -261,7 +261,7 @@ def list_sentence_keyword_spellings(keyword: str) -> tuple[str, ...]:
     )
     return (
         keyword,
-        *(catalog.fold_case_and_accents(word) for table in tables for word in table.get(keyword, "").split(", ")),
+        *(languages.fold_case_and_accents(word) for table in tables for word in table.get(keyword, "").split(", ")),
     )
 
 
@@ -272,14 +272,14 @@ def with_synonyms(*english: str) -> tuple[str, ...]:
 
 def matches_any_translation(text: str, source: str) -> bool:
     """Return whether input equals an English message or a translation of it, ignoring case and accents."""
-    return catalog.fold_case_and_accents(text) in get_folded_translations(source)
+    return languages.fold_case_and_accents(text) in get_folded_translations(source)
 
 
 @cache_per_language(4096)
 def get_folded_translations(source: str, context: str = "") -> frozenset[str]:
     """Return an English message and its translations in the input languages, without case or accents."""
     return frozenset(
-        catalog.fold_case_and_accents(catalog.translate_text(source, language, context))
+        languages.fold_case_and_accents(catalog.translate_text(source, language, context))
         for language in (catalog.SOURCE_LANGUAGE, *get_input_languages())
     )
 

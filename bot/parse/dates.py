@@ -22,7 +22,7 @@ from bot.errors import (
 )
 from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, LongDate, ShortDateTime, ShortDay, Text, verbatim_text
-from bot.i18n.catalog import format_month_day
+from bot.i18n.formats import format_month_day
 from bot.i18n.input_words import compile_localized_pattern
 from bot.parse.values import ArgumentConversionError
 from bot.ports.store import Transaction

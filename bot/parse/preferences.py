@@ -9,14 +9,14 @@ from bot.dates.timezones import get_city_name, list_regional_timezones
 from bot.errors import ParseError
 from bot.framework.params import CustomParam
 from bot.i18n import Code, Text, join_and, join_or, verbatim_text
-from bot.i18n.catalog import (
+from bot.i18n.catalog import list_languages
+from bot.i18n.input_words import to_english_keywords
+from bot.i18n.languages import (
     find_supported_language,
     fold_case_and_accents,
     get_native_language_name,
-    list_languages,
     negotiate_language,
 )
-from bot.i18n.input_words import to_english_keywords
 
 AUTO_KEYWORD = "auto"
 """The input that clears a personal choice, so that the platform's or the group's setting applies again."""

@@ -5,8 +5,8 @@ from difflib import get_close_matches
 from typing import Final
 
 from bot.domain.members import MAX_OFFICE_TITLE_LENGTH, ROLE_ALIASES, Role
-from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import cache_per_language, matches_any_translation, to_english_keywords
+from bot.i18n.languages import fold_case_and_accents
 from bot.rendering.role_labels import capitalize_first, format_role
 
 _MAX_ROLE_LENGTH: Final = 100

@@ -18,8 +18,8 @@ from bot.dates.predicates import (
 from bot.framework.commands import SentenceSyntax
 from bot.framework.params import ValueSyntax
 from bot.framework.signature import CommandSignature, Param
-from bot.i18n.catalog import fold_case_and_accents
 from bot.i18n.input_words import list_sentence_keyword_spellings, make_keyword_set
+from bot.i18n.languages import fold_case_and_accents
 from bot.parse.matchers import MAX_WORDS_PER_VALUE, get_max_words, match_value
 from bot.parse.tokenizer import (
     Token,

@@ -9,7 +9,7 @@ from typing import Final
 from bot.contracts.form_fields import Suggestion
 from bot.dates.predicates import is_date
 from bot.i18n import Text
-from bot.i18n.catalog import fold_case_and_accents
+from bot.i18n.languages import fold_case_and_accents
 from bot.parse.pasted_lists import MAX_QUOTED_LENGTH, TICK, PastedList, label_cells
 from bot.rendering.truncation import truncate_text
 

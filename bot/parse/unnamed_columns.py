@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable, Sequence
 
-from bot.i18n.catalog import fold_case_and_accents
+from bot.i18n.languages import fold_case_and_accents
 from bot.parse.pasted_lists import Row
 
 IsValue = Callable[[str], bool]

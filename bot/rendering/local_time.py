@@ -6,10 +6,7 @@ from datetime import UTC, datetime
 
 from bot.contracts.interactions import UserLocale
 from bot.dates.timezones import get_city_name, get_timezone
-from bot.i18n import (
-    ShortDay,
-    catalog,
-)
+from bot.i18n import ShortDay, catalog, formats, languages
 
 log = logging.getLogger(__name__)
 
@@ -21,9 +18,9 @@ def is_repeated_time(local: datetime) -> bool:
 
 def format_timezone(timezone: str, locale: UserLocale) -> str:
     """Return the city of a time zone in the recipient's language, or its offset if it has no city."""
-    if "/" not in timezone or catalog.negotiate_language(locale.language) == catalog.SOURCE_LANGUAGE:
+    if "/" not in timezone or languages.negotiate_language(locale.language) == catalog.SOURCE_LANGUAGE:
         return get_city_name(timezone)
-    return catalog.get_localized_city(timezone, locale.language)
+    return formats.get_localized_city(timezone, locale.language)
 
 
 def localize_date_argument(date: ShortDay, locale: UserLocale) -> datetime:

@@ -6,12 +6,7 @@ from functools import cache, lru_cache
 from typing import assert_never
 
 from bot.domain.members import SELECTABLE_STAKEHOLDER_NAMES
-from bot.i18n import (
-    LazyText,
-    Plural,
-    Text,
-    catalog,
-)
+from bot.i18n import LazyText, Plural, Text, catalog, languages
 
 log = logging.getLogger(__name__)
 
@@ -22,11 +17,11 @@ _QUOTED_OR_PARAMETER = re.compile(r'"(?:[^"\\]|\\.)*"|[“„«][^”“»]*[”
 
 def translate_stakeholder(name: str, language: str) -> str:
     """Translate the name of a standard stakeholder group, and return any other name unchanged."""
-    source = _index_stakeholder_names().get(catalog.fold_case_and_accents(name))
+    source = _index_stakeholder_names().get(languages.fold_case_and_accents(name))
     if source is None:
         return name
     translated = catalog.translate_text(source, language)
-    if catalog.fold_case_and_accents(name) == catalog.fold_case_and_accents(translated):
+    if languages.fold_case_and_accents(name) == languages.fold_case_and_accents(translated):
         return name
     return translated if name[:1].isupper() else translated[:1].lower() + translated[1:]
 
@@ -35,7 +30,7 @@ def translate_stakeholder(name: str, language: str) -> str:
 def _index_stakeholder_names() -> dict[str, str]:
     """Map the standard stakeholder group names of all languages to their English source text."""
     pairs = catalog.list_translations([stakeholder.source for stakeholder in SELECTABLE_STAKEHOLDER_NAMES])
-    return {catalog.fold_case_and_accents(translation): source for source, translation in pairs}
+    return {languages.fold_case_and_accents(translation): source for source, translation in pairs}
 
 
 def translate_parameter_names(line: str, language: str) -> str:

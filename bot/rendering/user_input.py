@@ -5,9 +5,7 @@ import unicodedata
 from collections.abc import Callable
 
 from bot.contracts.interactions import UserLocale
-from bot.i18n import (
-    catalog,
-)
+from bot.i18n import catalog, languages
 
 _ISOLATE = "\u2068"
 _END_OF_ISOLATE = "\u2069"
@@ -64,7 +62,7 @@ def isolate_direction(raw: str, rendered: str, locale: UserLocale) -> str:
     """
     if locale.language == catalog.SOURCE_LANGUAGE and raw.isascii():
         return rendered
-    if not _has_opposite_direction(raw, catalog.get_text_direction(catalog.negotiate_language(locale.language))):
+    if not _has_opposite_direction(raw, languages.get_text_direction(languages.negotiate_language(locale.language))):
         return rendered
     return "\n".join(f"{_ISOLATE}{line}{_END_OF_ISOLATE}" if line else "" for line in rendered.split("\n"))
 

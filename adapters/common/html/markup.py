@@ -17,7 +17,7 @@ from bot.addresses import GROUP_ID_LINK_PREFIX, WEB_PLATFORM, AccountRef, Channe
 from bot.contracts.interactions import UserLocale
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDateArg, ShortDateTime, ShortDay
-from bot.i18n.catalog import format_medium_date
+from bot.i18n.formats import format_medium_date
 from bot.rendering.formatter import (
     PLAIN_MARKUP,
     PlainMarkup,

@@ -32,7 +32,7 @@ from bot.framework.resources import Query
 from bot.framework.signature import SKIP_CONFIRMATION_PARAM
 from bot.frozen import frozen
 from bot.i18n import Text, to_text
-from bot.i18n.catalog import find_supported_language
+from bot.i18n.languages import find_supported_language
 from bot.ports.clock import Clock
 from bot.ports.store import TokenGrant, Transaction, UnavailableError
 from bot.rendering.formatter import format_plain_text

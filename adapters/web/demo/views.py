@@ -36,7 +36,7 @@ from bot.framework.permissions import can_use_command
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
-from bot.i18n.catalog import format_weekday_date
+from bot.i18n.formats import format_weekday_date
 from bot.rendering.plain_text import render_table_rows_as_lines
 
 CHAT_PATH: Final = "/demo/chat"

@@ -22,7 +22,7 @@ from adapters.web.routing import (
 )
 from adapters.web.services.page_requests import PageSession
 from adapters.web.services.pages import PublicPages
-from bot.i18n.catalog import find_supported_language
+from bot.i18n.languages import find_supported_language
 from bot.ports.store import Transaction
 
 _GROUP_URL: Final = re.compile(

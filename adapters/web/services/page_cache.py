@@ -14,7 +14,7 @@ from adapters.web.routing import (
     parse_timezone_cookie,
 )
 from bot.engine.user_queue import PerUserQueue
-from bot.i18n.catalog import find_supported_language
+from bot.i18n.languages import find_supported_language
 
 PAGE_CACHE_SECONDS: Final = 10.0
 """How long a public page is cached."""

@@ -16,8 +16,9 @@ from bot.framework.hooks import ProfileField
 from bot.framework.params import PersonRef
 from bot.framework.undo import UNDO_PERIOD, UNDO_PERIOD_PASSED
 from bot.i18n import Code, LazyText, StakeholderName, Text, join_and, verbatim_text
-from bot.i18n.catalog import fold_case_and_accents, list_languages, translate_text
+from bot.i18n.catalog import list_languages, translate_text
 from bot.i18n.input_words import extend_input_languages, get_folded_translations, to_english_keywords
+from bot.i18n.languages import fold_case_and_accents
 from bot.ids import MembershipId, ParticipantNumber, PersonId
 from bot.normalize import normalize_name
 from bot.ports.web import WebServices

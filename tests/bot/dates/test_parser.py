@@ -23,8 +23,8 @@ from bot.dates import (
 from bot.dates.durations import parse_duration_minutes
 from bot.dates.keywords import get_date_keyword_table
 from bot.dates.timezones import CITY_ALIASES, get_timezone
-from bot.i18n.catalog import load_city_names
 from bot.i18n.input_words import set_input_languages, use_input_languages
+from bot.i18n.languages import load_city_names
 from scripts.score_dates import read_corpus, score_corpus
 from tests.support.samples.strategies import CHARACTERS
 

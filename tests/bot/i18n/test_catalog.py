@@ -17,7 +17,9 @@ from bot.i18n import (
     Text,
     TimezoneCity,
     catalog,
+    formats,
     join_and,
+    languages,
 )
 from bot.rendering.formatter import PlainMarkup, format_text
 
@@ -163,7 +165,7 @@ def test_translation_with_wrong_placeholders_is_ignored(
     ],
 )
 def test_language_is_found_by_code_or_name(raw: str, language: str | None) -> None:
-    assert catalog.find_supported_language(raw) == language
+    assert languages.find_supported_language(raw) == language
 
 
 def test_supported_languages_start_with_english() -> None:
@@ -181,7 +183,7 @@ def test_regional_variant_uses_base_language() -> None:
     [("en", "ltr"), ("fr", "ltr"), ("ar", "rtl"), ("he-IL", "rtl"), ("fa_AF", "rtl")],
 )
 def test_text_direction_follows_language(language: str, direction: str) -> None:
-    assert catalog.get_text_direction(language) == direction
+    assert languages.get_text_direction(language) == direction
 
 
 def test_context_selects_translation(catalogues: Path) -> None:
@@ -219,7 +221,7 @@ def test_dates_and_cities_are_localized(catalogues: Path, language: str, short: 
     write_catalog(catalogues, language, "nplurals=1; plural=0", "")
     instant = datetime(2026, 12, 8, 12, tzinfo=UTC)
     assert format_plain(Text("{at}", at=ShortDateTime(instant)), UserLocale(language, "UTC", instant)) == short
-    assert catalog.format_month_day(date(2026, 2, 1), language) == month
+    assert formats.format_month_day(date(2026, 2, 1), language) == month
     assert format_plain(Text("{city}", city=TimezoneCity("America/Mexico_City")), UserLocale(language)) == city
 
 

@@ -15,7 +15,7 @@ from discord import ComponentType
 from adapters.discord import rendering as discord_rendering
 from adapters.slack import pagination as slack_pages
 from bot.contracts.interactions import MessageContent
-from bot.i18n.catalog import format_relative_time
+from bot.i18n.formats import format_relative_time
 from tests.adapters.discord.limit_checks import serialize_components
 
 Json = dict[str, Any]

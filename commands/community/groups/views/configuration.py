@@ -18,7 +18,7 @@ from bot.framework.summaries import GroupSeries
 from bot.framework.undo import UNDO_BUTTON
 from bot.framework.undo_marks import UndoGuard
 from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_and, verbatim_text
-from bot.i18n.catalog import get_native_language_name
+from bot.i18n.languages import get_native_language_name
 from bot.rendering.phrases import join_facts, join_lines, join_sentences, with_label
 from commands.community.groups import domain
 from commands.community.groups.commands import ChannelChangeChoice, ManageChannels, ResumeGroup, UpdateGroupSettings
