@@ -9,7 +9,7 @@ from sqlalchemy.orm import joinedload
 from sqlmodel import col, select
 
 from bot.ids import ParticipantNumber, PersonId
-from storage.action_items.action_items import BY_DUE_DATE, IS_PENDING_CONDITION, _select_in_state
+from storage.action_items.action_items import BY_DUE_DATE, IS_PENDING_CONDITION, select_in_state
 from storage.action_items.tables import ActionAssignment, ActionItem, ActionItemStatus, Audience, AudienceEntry
 from storage.db.base import (
     UtcDateTime,
@@ -125,7 +125,7 @@ def list_assigned_to_person(
 def list_with_void_decision(session: Session, group_id: int) -> list[ActionItem]:
     """List a group's open action items whose decision has been superseded or set aside."""
     states = DecisionStatus.SUPERSEDED, DecisionStatus.SET_ASIDE
-    query = _select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.decision_state).in_(states))
+    query = select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.decision_state).in_(states))
     return list(session.exec(query).unique())
 
 

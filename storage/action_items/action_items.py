@@ -39,7 +39,8 @@ SERIES_COUNT = func.count(SERIES_ID.distinct())
 BY_DUE_DATE = (col(ActionItem.due_at).is_(None), col(ActionItem.due_at), col(ActionItem.id))
 
 
-def _select_in_state(group_id: int, state: ActionItemStatus) -> SelectOfScalar[ActionItem]:
+def select_in_state(group_id: int, state: ActionItemStatus) -> SelectOfScalar[ActionItem]:
+    """Select a group's action items in one state."""
     return select(ActionItem).where(ActionItem.group_id == group_id, ActionItem.state == state)
 
 
@@ -144,7 +145,7 @@ def select_matching(
     since: datetime | None,
 ) -> SelectOfScalar[ActionItem]:
     """Select a group's action items that match the filters of a list."""
-    query = _select_in_state(group_id, state)
+    query = select_in_state(group_id, state)
     if assignees:
         query = query.where(_is_assigned_to(assignees, state))
     elif assignees is not None:
@@ -158,13 +159,13 @@ def select_matching(
 
 def list_overdue(session: Session, group_id: int, now: datetime) -> list[ActionItem]:
     """List all of a group's overdue action items, by due date."""
-    query = _select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.due_at) <= now)
+    query = select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.due_at) <= now)
     return list(session.exec(query.order_by(*BY_DUE_DATE)).unique())
 
 
 def list_due_between(session: Session, group_id: int, start: datetime, end: datetime) -> list[ActionItem]:
     """List a group's open action items that are due after `start` and by `end`."""
-    query = _select_in_state(group_id, ActionItemStatus.OPEN).where(
+    query = select_in_state(group_id, ActionItemStatus.OPEN).where(
         col(ActionItem.due_at) > start, col(ActionItem.due_at) <= end
     )
     return list(session.exec(query.order_by(*BY_DUE_DATE)).unique())
@@ -178,19 +179,19 @@ def list_due_after(session: Session, group_id: int, since: datetime) -> list[Act
 
 def list_completed(session: Session, group_id: int, since: datetime) -> list[ActionItem]:
     """List a group's action items that were completed after a given time, by due date."""
-    query = _select_in_state(group_id, ActionItemStatus.DONE).where(col(ActionItem.ended_at) > since)
+    query = select_in_state(group_id, ActionItemStatus.DONE).where(col(ActionItem.ended_at) > since)
     return list(session.exec(query.order_by(*BY_DUE_DATE)).unique())
 
 
 def list_open_created_by(session: Session, group_id: int, participant: ParticipantNumber) -> list[ActionItem]:
     """List the open action items that a participant added, oldest first."""
-    query = _select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.creator_number) == participant)
+    query = select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.creator_number) == participant)
     return list(session.exec(query.order_by(col(ActionItem.id))).unique())
 
 
 def list_open_with_texts(session: Session, group_id: int, texts: Collection[str]) -> list[ActionItem]:
     """List the open action items that have one of some titles."""
-    query = _select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.text).in_(texts))
+    query = select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.text).in_(texts))
     return list(session.exec(query).unique())
 
 
@@ -206,7 +207,7 @@ def list_open_for_polls(session: Session, group_id: int, poll_ids: Collection[in
     """List the open action items that follow up some polls, by due date."""
     if not poll_ids:
         return []
-    query = _select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.poll_id).in_(poll_ids))
+    query = select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.poll_id).in_(poll_ids))
     return list(session.exec(query.order_by(*BY_DUE_DATE)).unique())
 
 
@@ -214,7 +215,7 @@ def list_open_with_notes(session: Session, group_id: int, since: datetime) -> li
     """List a group's open action items that got a readable note after a given time, by due date."""
     is_readable = ~col(ProgressNote.is_deleted) & col(ProgressNote.hiding_seq).is_(None)
     has_note = col(ActionItem.notes).any(is_readable & (col(ProgressNote.created_at) > since))
-    query = _select_in_state(group_id, ActionItemStatus.OPEN).where(has_note)
+    query = select_in_state(group_id, ActionItemStatus.OPEN).where(has_note)
     query = query.options(selectinload(get_relationship(ActionItem.notes)))
     return list(session.exec(query.order_by(*BY_DUE_DATE)).unique())
 
