@@ -5,6 +5,7 @@ from datetime import timedelta
 
 from adapters.common.http import MAX_BODY_BYTES, MAX_FORM_INPUTS, MAX_UPLOAD_BYTES
 from adapters.discord import limits as discord
+from adapters.discord.limits import MAX_CHOICES
 from adapters.email.inbound.imap import MAX_EMAIL_AGE
 from adapters.email.inbound.parser import MAX_EMAIL_BYTES
 from adapters.slack import limits as slack
@@ -112,6 +113,7 @@ _SECTIONS: Mapping[str, _Limits] = {
         "Characters in an email address": MAX_EMAIL_ADDRESS_LENGTH,
         "Characters in a visitor's name": MAX_VISITOR_NAME_LENGTH,
         "Ids that one command changes": MAX_BATCH_SIZE,
+        "People who can be picked in a form on Discord. A typed command can mention more": MAX_CHOICES,
         "Lines in a pasted list of members": MAX_LIST_LINES,
         "Characters in one of those lines": MAX_ROW_LENGTH,
         "Action items in a pasted list": MAX_PASTED_ITEMS,
