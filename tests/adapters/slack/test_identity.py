@@ -60,7 +60,8 @@ async def test_user_has_one_vote(
             type="member_left_channel", channel=CHANNEL, channel_type="G", team=profile.get("team_id", TEAM)
         )
         await rig.deliver("events_api", left)
-        assert "no longer" in (await fay.run_command("vote P-1 yes", f"D{fay.id}")).block_text
+        assert "no longer" in (await fay.run_command("member list", f"D{fay.id}")).block_text
+        assert "changed to *Yes*" in (await fay.run_command("vote P-1 yes", f"D{fay.id}")).block_text
 
 
 async def test_partner_is_present_only_in_channels_that_they_have_joined(slack: FakeSlack, rig: SlackRig) -> None:

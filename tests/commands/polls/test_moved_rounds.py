@@ -78,10 +78,12 @@ async def test_round_cannot_be_moved_past_the_next_one(world: World) -> None:
     [
         ("/poll cancel P-1 series:no confirmed:yes", "Mon 14 09:00 to Wed 16 09:00"),
         ("/group pause 9 dec to 10 dec", "Mon 14 09:00 to Wed 16 09:00"),
-        ("/poll series P-1 every:friday", "Fri 11 09:00 to Sun 13 09:00"),
+        ("/poll series P-1 every:friday", "Wed 09 12:00 to Wed 09 18:00"),
     ],
 )
-async def test_moved_round_gives_way_to_a_change_of_its_series(world: World, line: str, expected: str) -> None:
+async def test_moved_round_gives_way_to_a_skip_but_outlasts_a_new_weekday(
+    world: World, line: str, expected: str
+) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/poll "All well?" every:monday closes:"in 2 days"')
     await ana.send('/poll reschedule P-1 "9 dec 12:00" closes:"9 dec 18:00"')

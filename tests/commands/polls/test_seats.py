@@ -325,8 +325,8 @@ async def test_a_recall_counts_the_seats_of_14_days_earlier(world: World, others
 
     await ben.send("/member recall @ana by:@ben")
 
-    assert await count_seats(world) == (2 if others else 1)
-    assert (await get_poll(world)).rules.is_secret == bool(others)
+    assert await count_seats(world) == 2, "Benco and Rival of then or, because Benco was alone, the two of today"
+    assert (await get_poll(world)).rules.is_secret
 
 
 async def test_the_proposers_colleague_is_no_seconder(world: World) -> None:

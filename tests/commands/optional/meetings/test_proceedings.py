@@ -44,8 +44,8 @@ async def test_chairing_a_meeting_takes_eight_clicks_and_one_sentence(world: Wor
     assert isinstance(world.last_response, Form)
     decided = await ana.submit_form(world.last_response, text="The islands get a tenth.")
     assert "as recorded by" in decided.get_post()
-    assert "2. Book the room" in (await click("2. Book the room")).get_post()
-    await click("3. The summer school")
+    assert "2. The summer school" in (await click("2. The summer school")).get_post()
+    await click("3. Open tasks")
     ended = await click("Adjourn meeting")
     assert "Adjourned. 4 of 4 members attended. 1 provisional decision." in ended.get_post()
     assert len(clicked) == 8, clicked

@@ -26,7 +26,7 @@ async def members(world: World) -> list[Actor]:
 
 async def test_undo_takes_back_the_write_up_and_leaves_the_series(world: World, members: list[Actor]) -> None:
     ana, ben, _, dan = members
-    await ben.send(WRITE_UP)
+    await ben.send(WRITE_UP.replace("next meeting", "10 december"))
     await world.advance(minutes=50)  # Dan hears of his task.
     await dan.send('/agenda add "next meeting" "Travel"')
     await ana.send('/meeting edit M-2 "11 december 15:00" series:no')
@@ -42,6 +42,15 @@ async def test_undo_takes_back_the_write_up_and_leaves_the_series(world: World, 
     await world.advance(days=6)
     assert "Rent the hall" not in (await ana.send("/decisions")).text
     await assert_verified(world)
+
+
+async def test_undo_is_refused_once_its_task_has_followed_a_moved_meeting(members: list[Actor]) -> None:
+    ana, ben, _, dan = members
+    await ben.send(WRITE_UP)
+    await ana.send('/meeting edit M-2 "11 december 15:00" series:no')
+
+    assert "by ana: Action item due date changed" in (await ben.click("Undo", expect="refusal")).text
+    assert "Book the hall" in (await dan.send("/actions")).text
 
 
 async def test_second_write_up_counts_only_its_own_parts(world: World, members: list[Actor]) -> None:
