@@ -92,6 +92,9 @@ def list_bounds(param: Param) -> list[tuple[int, str, str]]:
     return bounds
 
 
+MINUTES_PER_DAY = 24 * 60
+
+
 def test_every_parameter_takes_its_limit_and_names_it_beyond() -> None:
     for path, param in PARAMS:
         for limit, reaching, passing in list_bounds(param):
@@ -99,6 +102,8 @@ def test_every_parameter_takes_its_limit_and_names_it_beyond() -> None:
             assert not error or (isinstance(param.type, CustomParam) and "limit is" not in error), (path, param.name)
             is_in_hours = isinstance(param.type, DurationParam) and limit == param.type.max_value
             stated = f"{limit / 60:g} hours" if is_in_hours else f"{limit:,}"
+            if is_in_hours and limit > 2 * MINUTES_PER_DAY:
+                stated = f"{limit // MINUTES_PER_DAY} days"
             assert stated in find_error(path, param, passing), (path, param.name)
 
 

@@ -1,6 +1,5 @@
 """Autocomplete suggests only the entities that the user can apply the command to now."""
 
-from bot.contracts.form_fields import FieldType
 from bot.framework.params import EntityParam
 from bot.framework.signature import get_signature
 from commands import FEATURES
@@ -68,10 +67,10 @@ async def test_only_applicable_polls_are_suggested(world: World) -> None:
     await ana.send('/poll extend P-3 until:"in 20 days" reason:Holidays')
     assert await get_suggestions(ana, "poll extend") == "P-3", "a deadline can be changed again"
 
-    # The typed id is preselected in the menu, regardless of case.
+    # A form is about the item that was typed, regardless of case.
     form = await ana.open_form("/poll extend p-3")
-    (poll,) = [field for field in form.fields if field.name == "poll"]
-    assert (poll.value, poll.field_type) == ("P-3", FieldType.SELECT)
+    assert form.find_field("poll") is None
+    assert "poll" in dict(form.draft_values)
 
 
 async def test_only_applicable_objections_and_decisions_are_suggested(world: World) -> None:

@@ -82,7 +82,8 @@ async def test_pasted_list_is_saved_once_after_its_preview(world: World) -> None
     assert re.search("Write to the regulator +.Unassigned", preview.text)
     await ana.send("/action show A-1", expect="refusal")
     assert "3 action items added" in (await ana.click("Add all 3")).text
-    await ana.click("Add all 3", expect="refusal")
+    assert "nothing more was changed" in (await ana.click("Add all 3")).text
+    await ana.send("/action show A-4", expect="refusal")
 
 
 async def test_pasted_list_without_a_preview_names_its_doubtful_rows(world: World) -> None:

@@ -13,8 +13,8 @@ from tests.support.harness import Actor, World
 from tests.support.snapshot import cached_setup
 
 OPEN_TO_OBSERVERS = {
-    "action": "add assign cancel decline done edit import note reopen take",
-    "agenda": "add edit remove",
+    "action": "add assign cancel decline done edit import note remind reopen take",
+    "agenda": "add edit postpone remove",
     "answer": "remove",
     "audit": "show verify",
     "comment": "delete edit reply",

@@ -468,7 +468,7 @@ async def test_extended_nominations_keep_their_limits(
     steering_group: list[Actor], seats: int, until: str, refusal: str
 ) -> None:
     ana, ben, *_ = steering_group
-    line = f'/election open "Who?" facilitator seats:{seats} until:2027-03-01 closes:"in 7 days"'
+    line = f'/election open "Who?" facilitator seats:{seats} until:2027-02-14 closes:"in 7 days"'
     await ana.send(line)
     await ben.send('/election nominate P-2 "Me."')
     assert refusal in await read_refusal(ana, f'/poll extend P-2 "{until}" "Too few."')

@@ -108,9 +108,11 @@ async def test_challenge_and_appeal_forms_have_the_expected_fields(world: World)
         "> Challenge",
     ]
     await chloe.send('/outcome P-1 challenge "Nobody counted the islands."')
+    challenge = "? chloé wrote: “Nobody counted the islands.”"
     assert await open_form(ana, "Maintain outcome") == [
         "= Maintain outcome",
         *reason_field,
+        challenge,
         "> Maintain outcome",
     ]
     outcomes = "Outcome*: <select: Rough consensus; No rough consensus>"
@@ -118,13 +120,15 @@ async def test_challenge_and_appeal_forms_have_the_expected_fields(world: World)
         "= Change outcome",
         outcomes,
         *reason_field,
+        challenge,
         "> Change outcome",
     ]
     await ana.send('/decision respond D-1 "They are in chapter 2."')
     instead = "What outcome are you seeking?*: <long_text>"
     assert await open_form(chloe, "Appeal") == ["= Appeal", instead, "> Appeal"]
     await chloe.send('/outcome P-1 appeal "Send it back."')
-    assert await open_form(ben, "Set aside") == ["= Set aside", *reason_field, "> Set aside"]
+    appeal = "? chloé wrote: “Send it back.”"
+    assert await open_form(ben, "Set aside") == ["= Set aside", *reason_field, appeal, "> Set aside"]
 
 
 @pytest.mark.all_modules

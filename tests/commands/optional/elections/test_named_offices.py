@@ -125,7 +125,8 @@ async def test_organizations_elect_at_a_meeting(world: World) -> None:
         await candidate.send("/election nominate")
 
     await advance_elections(world, days=7, hours=3, minutes=1)
-    await cast_ballots("P-2", "ben > eve", ben, chi, dan)
+    for colleague in (ben, chi, dan):
+        await colleague.send('/vote P-2 "ben > eve" confirmed:yes')
     await cast_ballots("P-2", "eve > ben", eve, fay)
     await advance_elections(world, minutes=30)
 

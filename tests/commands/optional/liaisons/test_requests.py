@@ -215,7 +215,8 @@ async def test_open_request_is_offered_to_related_groups_and_claimed_once(world:
         "#main",
         TEAM,
     }
-    assert "Drafting team claimed the request." in (await eve.click("Claim request")).get_post()
+    posts = (await eve.click("Claim request")).step.posts
+    assert any("Drafting team claimed the request." in post.text for post in posts if post.channel_name == "#main")
     assert (
         "This liaison request is no longer on offer, so your group cannot claim it."
         in (await ben.send("/liaison claim Q-1", expect="refusal")).text
