@@ -221,7 +221,8 @@ async def test_open_request_is_offered_to_related_groups_and_claimed_once(world:
         "This liaison request is no longer on offer, so your group cannot claim it."
         in (await ben.send("/liaison claim Q-1", expect="refusal")).text
     )
-    assert "Claim request" in (await eve.send("/liaison decline Q-1", TEAM)).get_post(), "it is offered again"
+    posts = (await eve.send("/liaison decline Q-1", TEAM)).step.posts
+    assert any("Claim request" in post.text for post in posts if post.channel_name == "#main"), "it is offered again"
     await ben.send("/liaison claim Q-1")
     await ben.send('/liaison respond Q-1 "Room 4 is ours"')
     assert "Room 4" not in (await eve.send("/liaison Q-1", TEAM)).text, "it is not their business any more"
