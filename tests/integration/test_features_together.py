@@ -119,7 +119,7 @@ async def test_organisations_elect_officers_at_a_meeting_during_a_holiday(world:
     await ana.send('/group pause "23 dec to 3 jan"')
     await ada.send("/settings zone:Pacific/Auckland")
     assert "Nobody can change this poll" in await read_refusal(cy, '/poll extend P-1 "5 Jan 12:00"')
-    await read_refusal(ana, "/member remove @ada reason:Left")
+    await read_refusal(ana, "/member remove @ben reason:Left")  # A candidate is protected.
 
     await world.advance_to(datetime(2026, 12, 24, 12, 1, tzinfo=UTC))
     assert "Vote by Fri 25 Dec, 01:30" in await read_reply(ada, "/poll P-3")
