@@ -17,4 +17,4 @@ async def test_reply_is_not_counted_after_question_is_edited(pooled_database_url
         assert "Garder les données" in get_email_text(emails[KAJA])
         await ana.send('/poll P-1 edit "Publier les données ?" confirmed:yes')
         await mailbox.send_reply(emails[KAJA], "oui")
-        assert (await mailbox.wait_for_email())["Subject"] == "La question a changé : Publier les données ?"
+        assert (await mailbox.wait_for_email())["Subject"] == "Le vote a été modifié : Publier les données ?"
