@@ -1,6 +1,7 @@
 """What an open consensus poll or record will come to, worked out by the count that will close it."""
 
 from datetime import datetime
+from functools import lru_cache
 from typing import Final
 
 from commands.polls.domain.consensus import can_be_blocked
@@ -9,6 +10,7 @@ from commands.polls.domain.projections import has_projection, project_outcome
 from commands.polls.selectors.counts import count_as_things_stand, count_voters_on_roll
 from commands.polls.selectors.quorum import count_quorum_exclusions
 from commands.polls.selectors.records import list_awaited_confirmers, needs_determination
+from storage import audit
 from storage.objections import objections
 from storage.objections.objections import PollObjections
 from storage.polls import ballots, seats
@@ -25,10 +27,31 @@ def find_projection(tx: UnitOfWork, poll: Poll, now: datetime) -> OutcomeProject
 
 
 def find_projection_for_notice(tx: UnitOfWork, poll: Poll, now: datetime) -> OutcomeProjection | None:
-    """Return the projection for a notice, a receipt or a list, in which a large roll is not counted."""
+    """Return the projection for a notice, a receipt or a list, without counting a large roll for each of them.
+
+    A consensus poll then promises nothing. A record says that it was agreed, so its notices share one count.
+    """
     if not has_projection(poll):
         return None
-    return _read_projection(tx, poll, now, is_counted=not _has_large_roll(tx, poll))
+    is_large = _has_large_roll(tx, poll)
+    if is_large and poll.is_record:
+        return _get_shared_projection(tx, poll, now)
+    return _read_projection(tx, poll, now, is_counted=not is_large)
+
+
+def _get_shared_projection(tx: UnitOfWork, poll: Poll, now: datetime) -> OutcomeProjection:
+    """Count again after every entry in the audit log, and each minute, because who can be reached is not logged."""
+    log_hash = audit.find_committed_hash(tx, poll.group_id)
+    shared = _get_shared_slot(poll.key, log_hash, now.replace(second=0, microsecond=0)) if log_hash else []
+    if not shared:
+        shared.append(_read_projection(tx, poll, now, is_counted=True))
+    return shared[0]
+
+
+@lru_cache(maxsize=256)
+def _get_shared_slot(poll_key: str, log_hash: str, minute: datetime) -> list[OutcomeProjection]:
+    """Return the same list to all transactions that see this state of a poll. The first puts its count there."""
+    return []
 
 
 def _has_large_roll(tx: UnitOfWork, poll: Poll) -> bool:

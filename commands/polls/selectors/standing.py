@@ -14,7 +14,7 @@ def get_standing(
 ) -> RecordStanding:
     """Return a record's standing, as members or the `public` may know it.
 
-    A message that is written separately for each member does not count a large roll, and then promises nothing.
+    Messages that are written separately for each member share one count of a large roll.
     """
     find = find_projection_for_notice if is_for_each_member else find_projection
     return RecordStanding.from_projection(record, find(tx, record, now), public=public)

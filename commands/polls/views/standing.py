@@ -71,8 +71,7 @@ def _format_condition(standing: RecordStanding) -> LazyText | None:
         return Text("Needs more members to agree.") if standing.state is RecordState.SHORT_OF_QUORUM else None
     determination = CHAIR_DETERMINES if projection.needs_determination else None
     last_call = Text("Groups with nobody listed get three more working days.") if projection.expects_last_call else None
-    uncounted = None if projection.is_counted else Text("It may become final unless somebody disputes it.")
-    return format_need(poll, projection) or determination or last_call or uncounted
+    return format_need(poll, projection) or determination or last_call
 
 
 def _format_prospect(standing: RecordStanding, condition: LazyText | None) -> LazyText:
