@@ -26,6 +26,7 @@ async def test_undo_ends_after_an_hour(world: World, case: str) -> None:
     ("lines", "offer"),
     [
         (['ana: poll "Green tea?" friday', 'ben: comment P-5 "Which?"'], "Cancel poll"),
+        (['ana: poll "Green tea?" friday', 'ben: action "Buy a sample" poll:P-5'], "Cancel poll"),
         (['ana: poll "Green tea?" friday', 'cleo: poll extend P-5 "in 9 days" "More time"'], "Cancel poll"),
         (['ana: agreed "Buy a kettle" yesterday present:all', 'ben: comment P-5 "Which?"'], "Cancel poll"),
         (['ben: comment P-1 "Buy now"', 'dan: comment reply O-2 "Why?"'], "Delete your comment"),
