@@ -17,7 +17,7 @@ from storage import audit
 from storage.account import change_notices, notifications
 from storage.audit_kinds import TurnAudit
 from storage.rotation import turns
-from storage.rotation.turns import Turn
+from storage.rotation.turns import Turn, TurnStatus
 
 
 def end_lapsed_swaps(ctx: Context, group: GroupProfile, states: Sequence[RotationState], before: Roster) -> None:
@@ -26,8 +26,7 @@ def end_lapsed_swaps(ctx: Context, group: GroupProfile, states: Sequence[Rotatio
     for state in states:
         for turn in state.turns:
             duty = before.duties_by_turn_id.get(turn.id)
-            request = duty.swap_request if duty else None
-            if request is None:
+            if duty is None or (request := duty.swap_request) is None:
                 continue
             is_pending = find_swap_request(turn) == request
             reason = _find_obstacle(state, turn, request, ctx.now)
@@ -37,7 +36,9 @@ def end_lapsed_swaps(ctx: Context, group: GroupProfile, states: Sequence[Rotatio
                 turns.end_swap_request(turn)
             has_answered = caller == request.partner_number and (reason is None or turn.find_holder(caller))
             if not (has_answered or caller == request.requester_number or ctx.is_undo):
-                _report(replace(ctx, group_or_none=group), turn, request, reason)
+                has_begun = turn.state == TurnStatus.RUNNING and not duty.serving_numbers
+                begun = Text("The turn has begun, and it is yours.") if has_begun else None
+                _report(replace(ctx, group_or_none=group), turn, request, reason or begun)
 
 
 def _find_obstacle(state: RotationState, turn: Turn, request: SwapRequest, now: datetime) -> Text | None:

@@ -271,6 +271,7 @@ async def test_appeal_without_enough_support_lapses(world: World) -> None:
     await dan.send('/decision appeal D-1 "No"')
     await world.advance(days=7)
     assert "Consensus. The outcome was challenged but remains unchanged." in read_poll_card(world)
+    assert "lack of support" in (await dan.send_dm("/inbox")).text
     assert (
         "No appeal against this decision is currently seeking support."
         in (await eve.send("/appeal support D-1", expect="refusal")).text
