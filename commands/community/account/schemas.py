@@ -19,7 +19,7 @@ class InboxItem(Schema):
     topic_id: str | None
     """The short id of its topic: the poll's for an objection or a comment, and otherwise `subject_id`."""
     earlier_ids: list[str]
-    """For a repeating action item, the missed dates for which it stands too."""
+    """For a repeating action item, the earlier dates for which it stands too."""
     group_address: str | None
     due_at: AwareDatetime | None
     is_overdue: bool
