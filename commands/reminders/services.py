@@ -186,8 +186,10 @@ def edit_reminder(ctx: Context, command: EditReminder) -> None:
     if is_readdressed or before.due_at is None or (edited.is_for_others and after.due_at != before.due_at):
         _spend_audience_quota(ctx, edited)
 
+    # The last date of a series for others may still be on its way to them, or waiting for their Done.
+    is_moved = before.series is None or (reminder.is_personal and occurrences.is_new_time(ctx, command))
     after.apply_to(ctx.tx, reminder)
-    if before.series is None and after.due_at != before.due_at:  # It is no longer due, but upcoming.
+    if is_moved and after.due_at != before.due_at:  # It is no longer due, but upcoming.
         reminder.fired_at = None
     update_recipients(ctx, reminder)
     _save_change(ctx, reminder, before)

@@ -122,13 +122,14 @@ def _to_schemas(ctx: Context, rows: Sequence[audit_tables.AuditEntry]) -> list[A
         actor, action = selectors.describe_entry(ctx, row, names)
         subject = views.format_subject(row.subject, names)
         entity = entities.get(row.subject)
+        has_page = entity is not None if row.subject in entities else row.subject.startswith(prefixes)
         return AuditEntry(
             id=row.seq,
             created_at=row.created_at,
             kind=row.kind,
             label=ctx.localize(action),
             actor_label=ctx.localize(actor),
-            subject_id=row.subject if row.subject.startswith(prefixes) else None,
+            subject_id=row.subject if has_page else None,
             subject_label=ctx.localize(subject) if subject else None,
             subject_title=ctx.localize_optional(lookups[row.subject[0]].get_title(ctx, entity)) if entity else None,
             is_anonymous=row.kind in ctx.registry.audit.anonymous_kinds,

@@ -20,7 +20,7 @@ class AuditEntry(Schema):
     actor_label: str
     """A name, or a placeholder for Convenor itself and for anonymous actions."""
     subject_id: str | None
-    """The id of the entity that it concerns, if that has a page."""
+    """The id of the entity that it concerns, if that still exists and has a page that the viewer may see."""
     subject_label: str | None
     subject_title: str | None
     """The title of that entity, if the viewer may see it."""
