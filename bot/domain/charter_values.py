@@ -84,9 +84,9 @@ def format_duration(duration: timedelta) -> LazyText:
 
 
 def format_as_typed(value: Any) -> str:
-    """Format a charter setting as people type it. The stored form, which is hashed, has "1 hours"."""
+    """Format a charter setting as people type it."""
     parts = serialize_charter_value(value)
-    return re.sub(r"\b(1 (?:hour|day))s\b", r"\1", ", ".join(parts) if isinstance(parts, list) else str(parts))
+    return ", ".join(parts) if isinstance(parts, list) else str(parts)
 
 
 def serialize_charter_value(value: Any) -> str | int | list[str]:
@@ -107,7 +107,8 @@ def serialize_charter_value(value: Any) -> str | int | list[str]:
             hours, minutes = divmod(value // timedelta(minutes=1), 60)
             if minutes:
                 return f"{60 * hours + minutes} minutes"
-            return f"{hours // 24} days" if hours % 24 == 0 else f"{hours} hours"
+            count, unit = (hours, "hour") if hours % 24 else (hours // 24, "day")
+            return f"{count} {unit}" if count == 1 else f"{count} {unit}s"
         case tuple():
             return list(map(str, value))
         case _:

@@ -155,12 +155,20 @@ def test_error_names_a_missing_key(missing: str) -> None:
         parse_charter({name: value for name, value in VALID_CHARTER.items() if name != missing}, "tea.toml")
 
 
+@pytest.mark.parametrize("unit", ["hour", "day"])
+def test_one_unit_is_written_in_the_singular_and_read_in_both_forms(unit: str) -> None:
+    """Earlier releases stored the plural."""
+    charter = parse_charter({**VALID_CHARTER, "min_duration": {"is": f"1 {unit}s", "from": "section 4"}}, "tea.toml")
+    assert charter.to_json()["min_duration"]["is"] == f"1 {unit}"
+    assert parse_charter(charter.to_json(), charter.preset) == charter
+
+
 def test_appeal_stages_are_parsed_with_support_and_deadline() -> None:
     stages = [
         "the chair",
         "the liaison with 3 people",
         "the Council within 14 days",
-        "all with 5 people within 1 days",
+        "all with 5 people within 1 day",
     ]
     charter = parse_charter({**VALID_CHARTER, "appeal_stages": {"is": stages, "from": "section 4"}}, "tea.toml")
     assert charter.default_poll_policy.appeal_stages == (
