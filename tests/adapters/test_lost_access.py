@@ -1,5 +1,6 @@
 """Whoever is shut out of a private group stays out, however they lost access and wherever they ask."""
 
+import asyncio
 import re
 from collections.abc import AsyncIterator
 from dataclasses import replace
@@ -167,7 +168,14 @@ async def test_losing_the_role_and_its_channel_leaves_the_recall(driver: Platfor
     assert re.search("You voted|recorded", await driver.run_command("eve", "vote P-1 yes", private=True))
 
 
-@pytest.mark.parametrize(("loss", "days"), [("lost the channel", 1), ("left the server", 31), ("lost the role", 31)])
+@pytest.mark.postgres
+@pytest.mark.parametrize(
+    ("loss", "days"),
+    [
+        *((loss, 1) for loss in ("lost the channel", "left the server", "lost the role")),
+        *((loss, 31) for loss in ("left the server", "lost the role")),
+    ],
+)
 async def test_access_that_returns_is_noticed_in_a_direct_message(
     discord_driver: PlatformDriver, loss: str, days: int
 ) -> None:
@@ -178,3 +186,17 @@ async def test_access_that_returns_is_noticed_in_a_direct_message(
     discord_driver.discord_bot.server.channels.clear()
     discord_driver.set_account("eve", in_channel=True, has_role=True)
     assert SECRET in await discord_driver.run_command("eve", "action list group:Tea", private=True)
+
+
+async def test_instance_that_does_not_sync_notices_a_return(discord_driver: PlatformDriver) -> None:
+    """The instance has asked about Eve once already, while she had no access."""
+    driver = discord_driver
+    await shut_out_eve(driver, "left the server")
+    assert SECRET not in await driver.run_command("eve", "action list group:Tea", private=True)
+    driver.set_account("eve", in_channel=True, has_role=True)
+    has_passed = asyncio.Event()
+    running = asyncio.create_task(driver.member_sync.run(3600, is_active=lambda: bool(has_passed.set())))
+    await has_passed.wait()
+    reply = await driver.run_command("eve", "action list group:Tea", private=True)
+    running.cancel()
+    assert SECRET in reply
