@@ -32,7 +32,8 @@ async def test_slack_shows_the_texts_after_the_form(pooled_database_url: str) ->
             await ana.run_command(line)
         form = await ana.click_for_modal("Public page", await ana.run_command("group settings"))
         review = await ana.submit_modal(form, {"address": "green"})
-        last = await ana.click_button("Next page", review)
+        await ana.click_button("Next page", review)
+        last = await ana.click_button("Next page", review)  # A second press agrees to nothing.
         assert all(f"{LONG_TEXT}End {n}." in review.block_text + last.block_text for n in range(1, 5))
         assert not await get_published_slug(slack.app)
         await ana.click_button("Publish these too", last)

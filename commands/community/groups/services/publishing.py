@@ -99,7 +99,8 @@ def _ask_for_agreement(ctx: Context, command: UpdateGroupSettings, carried: Sequ
     given = {field.name: value for field in fields(agreed) if (value := getattr(agreed, field.name)) != field.default}
     origin = {GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}", SOURCE_FIELD: ctx.request.source.value}
     arguments = dict(format_arguments(partial(UpdateGroupSettings, **given)))
-    key = save_draft(ctx, get_signature(UpdateGroupSettings), arguments, origin.items())
+    fresh = replace(ctx, request=replace(ctx.request, draft_key=""))  # A second press must not skip a page.
+    key = save_draft(fresh, get_signature(UpdateGroupSettings), arguments, origin.items())
     button = make_continue_button(_AGREE_LABEL if is_last else Text("Next page"), key, style=ButtonStyle.PRIMARY)
     blocks = to_blocks([warning, _render_texts(ctx, pages[index]), ButtonRow([button])])
     return Reply(blocks, error_code=None if ctx.group.public_from else ErrorCode.INCOMPLETE)
