@@ -82,6 +82,10 @@ def _list_mentioned(
         pattern = f"{mention.platform}:%"
         if matches := _list_members(session, group_id, _HAS_NAME_BUT_NO_ACCOUNT, name=typed, pattern=pattern):
             return [replace(match, account=mention) for match in matches]
+    # The platform has looked up a plain name, but the group may know somebody else by exactly that name.
+    is_guess = membership_id is not None and text[:1].isalnum() and normalize_name(text) != normalize_name(name)
+    if is_guess and (matches := _list_members(session, group_id, _HAS_NAME, name=normalize_name(text))):
+        return matches
     return [PersonMatch(name, mention, person_id, membership_id)]
 
 

@@ -13,6 +13,7 @@ from bot.i18n import LazyText, StakeholderName, Text, to_text, verbatim_text
 from bot.i18n.input_words import compile_localized_pattern
 from bot.ids import ParticipantNumber
 from bot.parse.matchers import NAME_SEPARATOR_PATTERN
+from bot.parse.member_names import list_named_people
 from bot.parse.name_lists import NameList, is_full_name, quote_guest, read_name_list, unquote
 from bot.parse.values import ArgumentConversionError
 from bot.rendering.phrases import join_sentences, join_with_overflow_count
@@ -103,6 +104,22 @@ class _Boxes:
     def _is_absent(self, member: Member) -> bool:
         return member.participant_number in self.absentees
 
+    def _has_own_name(self, member: Member) -> bool:
+        """Return whether a member's name means nobody else. A namesake's usually does, as it ends with a number."""
+        return not member.namesake_number or len(list_named_people(self.ctx, member.name)) == 1
+
+    def _format_name(self, member: Member) -> str:
+        """Return a member's entry in a text: their name, in quotation marks if a list would split it."""
+        if self._has_own_name(member) and len(member.name) <= MAX_OPTION_VALUE_LENGTH:
+            if not compile_localized_pattern(NAME_SEPARATOR_PATTERN).search(member.name):
+                return member.name
+            if set(member.name).isdisjoint("|“”"):
+                return f"“{member.name}”"
+        return format_member(member)
+
+    def _join_names(self, members: Iterable[Member]) -> LazyText:
+        return to_text(join_with_overflow_count(sorted(map(self._format_name, members)), _MAX_OFFERED_NAMES))
+
     def _list_named(self, names: NameList) -> list[Member]:
         return [
             member
@@ -119,7 +136,7 @@ class _Boxes:
         voters = [member for member in self.members if member.is_voter]
         present_ids = {member.id for member in self.present}
         says_all = all(voter.id in present_ids and not self._is_absent(voter) for voter in voters)
-        named = (_format_name(member) for member in self.present if not (says_all and member.is_voter))
+        named = (self._format_name(member) for member in self.present if not (says_all and member.is_voter))
         return _show_as_text(form, name, [*["all"] * says_all, *named], _NAMES_HINT), says_all
 
     def _leave_empty(self, form: Form, name: str) -> Form:
@@ -138,8 +155,8 @@ class _Boxes:
             if not typed.entries:
                 return self._leave_empty(form, name)
             # Boxes and drafts have numbers for the names that a list would misread.
-            names = {format_member(member): _format_name(member) for member in self.members}
-            names |= {member.name: _format_name(member) for member in self.members if not member.namesake_number}
+            names = {format_member(member): self._format_name(member) for member in self.members}
+            names |= {member.name: self._format_name(member) for member in self.members if self._has_own_name(member)}
             entries = [names.get(entry, entry) for entry in typed.entries]
             is_short = entries == typed.entries and len(entries) <= MAX_CHECKBOXES
             return form if is_short else _show_as_text(form, name, entries, _NAMES_HINT)
@@ -184,13 +201,15 @@ class _Boxes:
         elif typed.is_doubtful or guests.is_doubtful:
             hint = Text("Enter only members’ names, separated by commas.")
             form = replace(form, typed_text="").update_field(name, field_type=FieldType.LONG_TEXT, hint=hint)
-            return _add_note(form, Text("Voters: {names}.", names=_join_names(voters)))
+            return _add_note(form, Text("Voters: {names}.", names=self._join_names(voters)))
         hint = Text("Delete anybody who does not belong here, and add anybody who is missing.")
-        form = _show_as_text(form, name, [*map(_format_name, ticked)], hint).require_fields(name)
+        form = _show_as_text(form, name, [*map(self._format_name, ticked)], hint).require_fields(name)
         if not guests.is_doubtful:
             form = form.update_field(GUESTS_FIELD, value=join_list(guests.unknown))
         left_out = [member for member in voters if member not in ticked]
-        return _add_note(form, Text("Not in the list: {names}.", names=_join_names(left_out))) if left_out else form
+        return (
+            _add_note(form, Text("Not in the list: {names}.", names=self._join_names(left_out))) if left_out else form
+        )
 
     def _tick(self, field: FormField, offered: Iterable[Member], ticked: Iterable[Member]) -> FormField:
         choices = [
@@ -242,18 +261,6 @@ def _show_as_text(form: Form, name: str, entries: Sequence[str], hint: LazyText)
 
 def _add_note(form: Form, note: LazyText) -> Form:
     return replace(form, note=join_sentences(note, form.note), is_note_required=True)
-
-
-def _join_names(members: Iterable[Member]) -> LazyText:
-    return to_text(join_with_overflow_count(sorted(map(_format_name, members)), _MAX_OFFERED_NAMES))
-
-
-def _format_name(member: Member) -> str:
-    """Return a member's entry in a text: their name, in quotation marks if a list would split it."""
-    entry = format_member(member)
-    if entry == member.name or member.namesake_number or len(member.name) > MAX_OPTION_VALUE_LENGTH:
-        return entry
-    return entry if set(member.name) & set("|“”") else f"“{member.name}”"
 
 
 def format_member(member: Member) -> str:
