@@ -1,16 +1,21 @@
 """A question with buttons is answered once. Slack leaves the buttons in place, and people click twice anyway.
 
 The command behind such a button waits in a draft. Once it has succeeded, a mark beside the draft names that request.
+Its **Undo** removes the mark, so that another answer can be given.
 """
 
+from collections.abc import Mapping
 from dataclasses import replace
 from hashlib import sha256
 
+from bot.addresses import AccountRef
 from bot.blocks import Paragraph
 from bot.contracts.interactions import Reply, Request
 from bot.engine.transactions import Transactions
 from bot.framework import drafts
-from bot.framework.buttons import CONTINUE_DRAFT_PATH
+from bot.framework.buttons import CONTINUE_DRAFT_PATH, list_buttons
+from bot.framework.context import CommandContext
+from bot.framework.signature import UNDO_FLAG
 from bot.i18n import Text
 from bot.parse.values import require_valid_input
 from bot.ports.store import Draft, Transaction
@@ -40,7 +45,7 @@ async def answer_once[T: Transaction](db: Transactions[T], request: Request) -> 
             return None  # A mark would tell who has acted, and a vote can be cast again without harm.
         items = [request.arguments.get(param.name) for param in signature.params if param.is_passed_by_key_in_buttons]
         # A draft that has been edited since asks a new question.
-        return f"answered {sha256(repr((key, items, sorted(draft.arguments.items()))).encode()).hexdigest()[:32]}"
+        return _make_key("answered", key, items, sorted(draft.arguments.items()))
 
     def find_receipt(tx: T) -> Reply | None:
         mark_key = find_mark_key(tx.find_draft(key, account, db.clock.now()))
@@ -53,11 +58,36 @@ async def answer_once[T: Transaction](db: Transactions[T], request: Request) -> 
 
     def save_mark(tx: T, reply: Reply) -> None:
         now = db.clock.now()
-        if not reply.is_user_erased and (mark_key := find_mark_key(tx.find_draft(key, account, now))):
+        is_finished = not (reply.is_user_erased or _continues_draft(reply, key))
+        if is_finished and (mark_key := find_mark_key(tx.find_draft(key, account, now))):
             tx.save_draft(mark_key, Draft(account, CONTINUE_DRAFT_PATH, {"request": request.id}), now)
+            if undo := drafts.find_undo_button(reply.blocks):
+                link = Draft(account, CONTINUE_DRAFT_PATH, {"mark": mark_key})
+                tx.save_draft(_make_link_key(account, dict(undo.values)), link, now)
         if request.before_commit:
             request.before_commit(tx, reply)
 
     if receipt := await db.store.read(find_receipt):
         return replace(receipt, locale=await db.get_locale(request))
     return replace(request, before_commit=save_mark)
+
+
+def reopen_question[T: Transaction](ctx: CommandContext[T]) -> None:
+    """Remove the mark of the answer that this **Undo** has reversed, if it has one."""
+    account = ctx.request.account_or_none
+    if link := ctx.tx.find_draft(_make_link_key(account, ctx.request.arguments), account, ctx.now):
+        ctx.tx.save_draft(link.arguments["mark"], link, drafts.EXPIRED)
+
+
+def _continues_draft(reply: Reply, key: str) -> bool:
+    """Return whether a reply asks the next question of the same draft, as the preview of a list does."""
+    return any(("draft", key) in button.values for block in reply.blocks for button in list_buttons(block))
+
+
+def _make_link_key(account: AccountRef | None, undo: Mapping[str, str]) -> str:
+    """Return the key of the draft that leads from the values of an **Undo** button to a mark."""
+    return _make_key("undoes", account, undo.get(UNDO_FLAG), undo.get("step"))
+
+
+def _make_key(prefix: str, *parts: object) -> str:
+    return f"{prefix} {sha256(repr(parts).encode()).hexdigest()[:32]}"

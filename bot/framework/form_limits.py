@@ -10,3 +10,5 @@ MAX_RADIO_BUTTONS = 3
 """The radio buttons in one field. More options are shown as a menu, to keep the form short."""
 MAX_OPTION_VALUE_LENGTH = 75
 """The characters in the value of an option (Slack's limit)."""
+MAX_TITLE_LENGTH = 24
+"""The characters in a form's title (Slack's limit)."""

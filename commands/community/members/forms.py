@@ -161,4 +161,5 @@ def customize_removal_form(ctx: Context, known: Mapping[str, Any], form: Form) -
     member = selectors.get_member(ctx, person)
     polls = kept_votes.list_open_polls(ctx.tx, ctx.group.id, [member.participant_number])
     note = join_sentences(format_kept_votes(polls), format_ask_again_hint(polls)) if polls else form.note
+    form = form if form.is_full else form.fix_field("who")  # The title and the note are about this member.
     return replace(form, title=Text("Remove {name}", name=member.name), note=note)

@@ -77,7 +77,7 @@ def _apply_edit(original: dict[str, Any], edit: dict[str, Any]) -> dict[str, Any
 def get_initial_value(field: dict[str, Any]) -> str:
     """Return what a modal's input holds when it opens, with " | " between several values."""
     chosen = [str(option["value"]) for option in field.get("options", ()) if option.get("default")]
-    chosen += [default["id"] for default in field.get("default_values", ())]
+    chosen += [str(default["id"]) for default in field.get("default_values", ())]
     return " | ".join(chosen) or str(field.get("value", ""))
 
 
