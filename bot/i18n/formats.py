@@ -36,17 +36,14 @@ _MIN_PRECISE_COUNT = 3
 _MAX_ROUNDING_ERROR = 0.05
 """The relative rounding error that is acceptable for a smaller count."""
 
-_MIN_PERCENT_DENOMINATOR = 11
-"""Rules speak of 3/5 and 9/10, but of 55% for 11/20."""
-
 _MIN_GROUPED_NUMBER = 1000
 """The lowest number whose digits any language groups."""
 
 
 def format_number(n: int | Fraction, language: str) -> str:
-    """Format an integer with grouped digits, or a fraction such as 2/3, or 66% where 33/50 would puzzle."""
+    """Format an integer with grouped digits, or a share such as 2/3 or 3/4. Fifths and tenths read better as 60%."""
     if not isinstance(n, int):  # An `isinstance` check for `Fraction` is slower.
-        if n.denominator >= _MIN_PERCENT_DENOMINATOR and (per_million := n * 10**6).denominator == 1:
+        if n.denominator % 5 == 0 and (per_million := n * 10**6).denominator == 1:
             share = Decimal(per_million.numerator).scaleb(-6)
             return format_percent(share, locale=_get_locale(language), decimal_quantization=False)
         if n.denominator != 1:

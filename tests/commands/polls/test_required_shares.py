@@ -49,7 +49,7 @@ async def hold_vote(world: World, settings: str, votes: str, *, charter: str = "
         ("group_threshold:2/3", "yyynn yyyyn", "two thirds in each"),
         ('group_threshold:"2/3 of cast"', "yyynn yyyyn", "cast in each stakeholder group that voted"),
         ('group_threshold:"2/3 of roll"', "yyyyy", "voters in every"),
-        ("threshold:9/10 group_threshold:2/3", "yyyyn yyyyn", "9/10"),
+        ("threshold:9/10 group_threshold:2/3", "yyyyn yyyyn", "90%"),
         ('threshold:"2/3 each"', "yyyyn yyyyn", "2/3 of each house"),
         ('threshold:"2/3 of cast one"', "yyynn yyynn", "2/3 of all votes cast in any one house"),
         ('threshold:"2/3 and 1/2 of voting"', "yyyyn yyn", "a majority in every remaining house"),
@@ -65,7 +65,7 @@ async def test_share_is_named_once_in_every_place(world: World, settings: str, v
 async def test_secret_ballot_does_not_show_which_share_it_missed(world: World, votes: str) -> None:
     for text in await hold_vote(world, "threshold:9/10 group_threshold:2/3 votes:secret", votes):
         assert "two thirds in each" in text
-        assert "9/10" in text
+        assert "90%" in text
 
 
 @pytest.mark.parametrize(("votes", "is_pooled"), [("yyyyy yyyyn", False), ("yyyyy nn", True)])
