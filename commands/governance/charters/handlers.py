@@ -206,8 +206,15 @@ def _adopt_or_open_poll(ctx: Context, command: ProposeCharter, make_confirm_butt
     if permissions.can_adopt_without_vote(ctx):
         services.adopt_without_vote(ctx, proposed, command.overrides)
         changed = selectors.describe_kinds(ctx, proposed, list_changed_kinds(stored.rules, proposed))
+        # Starting afresh changes or drops settings that the coordinator has not named.
+        is_afresh = proposed.preset != stored.rules.preset or not command.overrides
+        is_reviewed = ctx.tx.capabilities.get(ctx.request.channel).renders_web_pages  # Its page has compared them.
         return overview.render_charter_adopted_reply(
-            stored.rules, proposed, selectors.describe_quorum(ctx, proposed), changed
+            stored.rules,
+            proposed,
+            selectors.describe_quorum(ctx, proposed),
+            changed,
+            lists_differences=is_afresh and not is_reviewed,
         )
     warnings = selectors.list_quorum_warnings(ctx, proposed, list_changed_kinds(stored.rules, proposed))
     if ctx.request.source in (RequestSource.CLICK, RequestSource.FORM) and not command.confirmed:

@@ -460,3 +460,10 @@ async def test_charter_poll_links_to_the_rules_and_shows_its_outcome(world: Worl
     await ana.send("/charter show proposal:1", expect="refusal")
     await world.advance(days=7)
     assert "No result. No votes were cast." in format_response(Reply(world.get_message("P-2").blocks))
+
+
+@pytest.mark.parametrize("preset", ["majority", "roberts-two-thirds"])
+async def test_coordinator_who_starts_afresh_is_told_what_changes(world: World, preset: str) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/charter propose majority overrides:"default_duration=12 days"')
+    assert ", instead of 12 days." in (await ana.send(f"/charter propose {preset}")).text
