@@ -105,6 +105,29 @@ def get_histories(session: Session, rows: Collection[Objection], *, public: bool
     return histories
 
 
+def list_backers_before(session: Session, rows: Sequence[Objection], seq: int) -> frozenset[ParticipantNumber]:
+    """Return who had raised some of a group's objections, or supported them, before an audit entry."""
+    entries: dict[str, list[LoggedEvent]] = {row.short_id: [] for row in rows}
+    for entry in history.list_events_about(session, rows[0].group_id, entries, list(ObjectionAudit)) if rows else ():
+        if entry.seq < seq:
+            entries[entry.subject].append(entry)
+    backers = {row.author_number for row in rows}
+    for row in rows:
+        supporters: set[ParticipantNumber | None] = set()
+        is_given_up = False
+        for entry in _list_standing_entries(row, entries[row.short_id]):
+            if entry.kind == ObjectionAudit.SUPPORTED:
+                supporters.add(entry.actor_number)
+            elif entry.kind == ObjectionAudit.SUPPORT_WITHDRAWN:
+                supporters.discard(entry.actor_number)
+            else:
+                if is_given_up and entry.kind == ObjectionAudit.EDITED:  # Raised again, it has no supporters.
+                    supporters.clear()
+                is_given_up = entry.kind in (ObjectionAudit.RESOLVED, ObjectionAudit.WITHDRAWN)
+        backers.update(number for number in supporters if number is not None)
+    return frozenset(backers)
+
+
 def _add_shared_responses(
     session: Session, comments: Sequence[Objection], entries: dict[str, dict[int, LoggedEvent]]
 ) -> None:

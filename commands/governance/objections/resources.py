@@ -257,6 +257,7 @@ def _make_read_model(
         raised_at=row.raised_at,
         text=ctx.localize_optional(row.text),
         remedy=ctx.localize_optional(row.remedy),
+        wording=row.text_seq,
         supporter_names=[
             ctx.localize_optional(supporter.participant.name)
             for supporter in supporters

@@ -98,6 +98,8 @@ class Objection(Schema):
     """Null if it has been erased."""
     remedy: str | None
     """What would resolve it, according to its author."""
+    wording: int
+    """Identifies its present text and remedy. Send it when you support the objection."""
     supporter_names: list[str | None]
     earlier_supporter_names: list[str | None]
     """Those of its supporters who gave their support to an earlier wording. It still counts."""

@@ -30,3 +30,17 @@ async def test_outsider_cannot_create_a_token(site: Site) -> None:
     await assert_refused(
         site.world.get_actor("zoe"), "/token add name:Script", "You must join a group", code=ErrorCode.CONFLICT
     )
+
+
+async def test_support_without_a_wording_is_for_the_first_words(site: Site) -> None:
+    ana, ben, cleo, dan = await create_group(site.world)
+    await ana.send('/consensus "Rent the hall"')
+    await ben.send('/object P-1 "The cover has a typo"')
+    early, late = [await create_api_client(site, member) for member in (cleo, dan)]
+    first = (await early.post("objections/O-1/support", {}))["wording"]
+    await ben.send('/object P-1 "The author must resign"')
+
+    for body in ({}, {"wording": first}):
+        assert (await late.post("objections/O-1/support", body, expect="any")).problem == (409, "conflict")
+    present = (await late.get("objections/O-1"))["wording"]
+    assert (await late.post("objections/O-1/support", {"wording": present}))["supporter_names"] == ["cleo", "dan"]

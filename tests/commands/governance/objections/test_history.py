@@ -129,7 +129,10 @@ async def test_new_objection_inherits_neither_supporters_nor_solution(world: Wor
     first, _, second = objection["history"]
     assert (first["supporter_names"], first["remedy"]) == (["cleo"], "Use the library")
     assert (second["kind"], second["supporter_names"]) == ("raised", [])
-    await cleo.send("/objection support O-1 confirmed:yes")
+    refusal = await cleo.send("/objection support O-1 confirmed:yes", expect="refusal")
+    assert "Dan is incompetent" in refusal.text
+    await cleo.click("I also object", expect="prompt")
+    assert "You also object." in (await cleo.click("I also object")).text
 
 
 async def test_rewording_an_open_objection_keeps_its_supporters(world: World) -> None:
