@@ -121,6 +121,8 @@ class VoteReceipt:
     voter: Voter
     """The member, with the ballot that they had before."""
     effect: VoteEffect
+    added_options: tuple[str, ...] = ()
+    """The options that were added after the poll opened, if the voter may not have seen them."""
 
 
 class QuestionChangedError(Exception):

@@ -10,6 +10,7 @@ from bot.rendering.phrases import join_sentences, join_with_overflow_count
 from commands.common.context import Context
 from commands.common.delivery import policies
 from commands.polls.services.notices import list_proposer_ids
+from commands.polls.services.voting.entering import can_vote_be_entered
 from commands.polls.views.requests import make_poll_item
 from storage.members import memberships
 from storage.polls import uncounted_replies
@@ -27,21 +28,32 @@ def list_uncounted_reply_items(ctx: Context) -> Iterable[InboxItem]:
         if not replies:
             continue
         names = join_with_overflow_count([reply.name for reply in replies], MAX_LISTED_NAMES)
+        can_be_entered = all(can_vote_be_entered(ctx, poll, reply.person_id) for reply in replies)
         yield make_poll_item(
             poll,
             Text("Ask {names} by {closes}", names=names, closes=ShortDateTime(poll.closes_at)),
-            news=Plural(
-                "Their reply by email could not be counted, and may be an objection. They can answer on the poll’s"
-                " page, or a facilitator can enter their answer.",
-                "Their replies by email could not be counted, and may be objections. They can answer on the poll’s"
-                " page, or a facilitator can enter their answers.",
-                n=len(replies),
-            ),
+            news=_format_news(len(replies), can_be_entered=can_be_entered),
             key=f"{poll.key} replies",
             version=make_version(poll.closes_at, *sorted(reply.number for reply in replies)),
             policy=policies.PRIVATE_OBJECTION,
             sender=replies[-1].number,
         )
+
+
+def _format_news(count: int, *, can_be_entered: bool) -> Plural:
+    if can_be_entered:
+        return Plural(
+            "Their reply by email could not be counted, and may be an objection. They can answer on the poll’s"
+            " page, or a facilitator can enter their answer.",
+            "Their replies by email could not be counted, and may be objections. They can answer on the poll’s"
+            " page, or a facilitator can enter their answers.",
+            n=count,
+        )
+    return Plural(
+        "Their reply by email could not be counted, and may be an objection. They can answer on the poll’s page.",
+        "Their replies by email could not be counted, and may be objections. They can answer on the poll’s page.",
+        n=count,
+    )
 
 
 def mention_own_reply(item: InboxItem, voter: Voter) -> InboxItem:

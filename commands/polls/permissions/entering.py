@@ -21,6 +21,15 @@ def require_takes_entered_votes(ctx: Context, poll: Poll) -> None:
     if ctx.membership_or_none is None or not ctx.membership.can_facilitate:
         raise permission_denied_error(Text("Only facilitators can enter a vote on another member’s behalf."))
     require_poll_open(poll, ctx.now)
+    require_not_personal_ballot(poll)
+
+
+def require_not_personal_ballot(poll: Poll) -> None:
+    """Check that a poll is of a kind in which a vote can be entered, whoever asks.
+
+    Raises:
+        CommandError: It is a secret ballot, or a vote on an office or on the rules.
+    """
     if poll.visibility == VoteVisibility.SECRET:
         raise permission_denied_error(Text("This is a secret ballot, so members must cast their own votes."))
     if poll.participant_numbers:

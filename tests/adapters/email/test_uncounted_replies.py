@@ -187,3 +187,17 @@ async def test_reply_to_a_secret_ballot_names_nobody(mailbox: ReplyMailbox) -> N
     await reply(mailbox, email, OBJECTION)
     assert "Amina" not in await read(ana, "/inbox")
     assert "reply" not in await read_result(ana)
+
+
+@pytest.mark.parametrize("has_voted", [False, True])
+async def test_entering_the_answer_is_suggested_only_if_it_is_possible(mailbox: ReplyMailbox, has_voted: bool) -> None:
+    ana, email = await ask(mailbox)
+    if has_voted:
+        browser = mailbox.site.make_client()
+        await browser.click("Agree", await browser.get(get_email_link(email)))
+        await collect_emails(mailbox.site, minutes=5)
+    await reply(mailbox, email, OBJECTION)
+    inbox = await read(ana, "/inbox")
+    assert "may be an objection" in inbox
+    assert ("a facilitator can enter" in inbox) is not has_voted
+    await ana.send('/vote P-1 agree for:"Amina Diallo"', expect="refusal" if has_voted else "success")

@@ -146,3 +146,19 @@ async def test_time_poll_counts_the_answers_that_were_not_confirmed(world: World
     await ana.send("/vote P-1 #1=yes")
     await world.advance(days=12)
     assert "1 earlier vote was not confirmed." in (await ana.send("/poll P-1")).text
+
+
+@pytest.mark.parametrize("method", METHODS)
+async def test_receipt_of_a_first_typed_vote_names_an_added_option(world: World, method: VotingMethod) -> None:
+    ana, ben = await post_poll(world, method)
+    await ana.send(f'/poll add P-1 "{list_labels(method)[3]}"')
+
+    async def is_told(voter: Actor, number: int) -> bool:
+        return "was added" in (await voter.send(f"/vote P-1 {make_choice(method, number)}")).text
+
+    assert await is_told(ben, 1)
+    assert not await is_told(ben, 2), "he has been told"
+    assert not await is_told(ana, 1), "she added it"
+    assert not await is_told(world.get_actor("cleo"), 4), "she has seen it"
+    await world.advance(days=4)
+    assert "cast before" not in (await ana.send("/poll P-1")).text

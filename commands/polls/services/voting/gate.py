@@ -184,6 +184,19 @@ def _read_vote(ctx: Context, command: CastVote, options: Sequence[str]) -> Vote 
         return Vote(choice, f"{rest} {command.reason}".strip()) if choice and rest else None
 
 
+def list_options_to_mention(ctx: Context, command: CastVote, paper: BallotPaper) -> tuple[str, ...]:
+    """List the added options that an answer without a digest may have missed, so that its receipt can name them.
+
+    Its ballot is not marked, because the result would then say that it was cast before they were added.
+    """
+    poll, voter = paper.poll, paper.voter
+    if command.hash or not poll.options or voter.has_voted:
+        return ()
+    edits = unseen_edits.list_edits_since(poll, poll_changes.list_changes(ctx.tx, poll.id))
+    seen_seq = max((change.seq for change in edits if _is_callers_edit(ctx, command, change)), default=0)
+    return tuple(option for option, seq in unseen_edits.list_added_options(poll, edits).items() if seq > seen_seq)
+
+
 def _find_unseen_option(ctx: Context, command: CastVote, voter: Voter) -> int | None:
     """Return the audit entry of the first option that was missing from a ballot, unless its voter has seen it."""
     poll = command.poll
