@@ -59,7 +59,7 @@ async def test_share_of_votes_and_turnout_are_the_same_everywhere(site: Site) ->
     [
         ((), True, True),
         ((("dan", "/decision accept D-1"),), True, False),
-        ((("dan", '/decision appeal D-1 "No"'),), False, False),
+        ((("dan", '/decision appeal D-1 "No"'),), True, False),
         ((("dan", '/decision appeal D-1 "No"'), ("cleo", '/appeal decide D-1 confirmed "Yes"')), True, True),
         ((("dan", '/decision appeal D-1 "No"'), ("cleo", '/appeal decide D-1 set-aside "No"')), False, False),
     ],

@@ -10,14 +10,13 @@ from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.permissions import list_allowed_actions, list_unavailable_actions, make_button_filter
 from bot.framework.resources import Mutation, Query, WebhookEventType, make_action
-from bot.framework.visibility import is_short_id_visible
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.decisions import commands, permissions, schemas
 from commands.governance.decisions.domain.history import DecisionEvent, DecisionEventKind, replay
 from commands.governance.decisions.schemas import DecisionFilters, DecisionListItem, DecisionWithHistory
 from commands.governance.decisions.selectors import available_buttons, entities
-from commands.governance.decisions.selectors.history import get_histories, get_history
+from commands.governance.decisions.selectors.history import get_histories, get_visible_history, omit_private_events
 from commands.governance.decisions.views.history import format_event_label
 from commands.polls.commands.recording import RecordDecision
 from commands.polls.commands.viewing import ShowPoll
@@ -51,7 +50,7 @@ def list_decisions(
     """List decisions, newest first."""
     rows = entities.search_decisions(ctx, filters.state, filters.search, PAGE_SIZE + 1, before_number=filters.cursor)
     listed = [row.decision for row in rows if row.decision]
-    histories = get_histories(ctx.tx, listed)
+    histories = {key: omit_private_events(ctx, events) for key, events in get_histories(ctx.tx, listed).items()}
     items = [
         DecisionWithHistory(**dict(item), history=_convert_history(ctx, histories[decision.id]))
         for decision, item in zip(listed, _make_list_items(ctx, rows), strict=True)
@@ -91,7 +90,7 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
         actions += list_unavailable_actions(ctx, decision, [commands.ChallengeOutcome], actions)
     row = closed.get_ended_poll(tx, decision.poll_id)
     outcome = get_outcome(tx, row, public=ctx.is_outsider)
-    events = get_history(tx, decision)
+    events = get_visible_history(ctx, decision)
     superseded = [event.other_decision_id for event in events if event.kind is DecisionEventKind.SUPERSEDES]
     return schemas.Decision(
         **dict(entities.make_list_item(ctx, outcome, decision)),
@@ -99,7 +98,7 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
         challenge_until=permissions.find_challenge_deadline(decision),
         appeal_until=permissions.find_appeal_deadline(tx, decision),
         superseded_by_id=f"D-{decision.replaced_by_number}" if decision.replaced_by_number else None,
-        supersedes_ids=[short_id for short_id in superseded if is_short_id_visible(ctx, short_id)],
+        supersedes_ids=superseded,
         appeals=_list_appeals(ctx, decision),
         minority_views=minority_views,
         actions=actions,

@@ -76,9 +76,13 @@ def format_determiner_name(decision: Decision) -> LazyText:
 def format_determined_by(decision: Decision) -> LazyText:
     """Say who determined an outcome, and until when it can be challenged."""
     sentence = Text("Determined by {name}.", name=format_participant(decision.declarer))
-    until = decision.challenge_until
     if decision.declarer is None:
         sentence = Text("No objections were raised by {day}.", day=ShortDay(decision.decided_at))
+    return _add_challenge_deadline(sentence, decision)
+
+
+def _add_challenge_deadline(sentence: Text, decision: Decision) -> LazyText:
+    until = decision.challenge_until
     if until is None:
         return sentence
     return join_sentences(sentence, Text("This outcome can be challenged until {until}.", until=ShortDay(until)))
@@ -116,7 +120,7 @@ def format_appeal_status(decision: Decision, appeal: AppealCase, supporter_count
         case AppealStatus.MAINTAINED:
             return Text("The outcome was challenged but remains unchanged.")
         case AppealStatus.OUTCOME_CHANGED:
-            return Text("The outcome was changed after a challenge.")
+            return _add_challenge_deadline(Text("The outcome was changed after a challenge."), decision)
         case AppealStatus.GATHERING_SUPPORT:
             return Text(
                 "{actor} has appealed. {count}",

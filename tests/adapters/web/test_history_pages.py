@@ -159,3 +159,19 @@ async def test_calendar_events_link_to_their_pages(site: Site, amina: WebClient)
     calendar = Calendar.from_ical((await amina.get("/harmattan.ics")).text)
     urls = {str(event["url"]) for event in calendar.walk("VEVENT")}
     assert {url.rpartition("/harmattan/")[2] for url in urls} == {"M-1", "P-1"}
+
+
+async def test_visitors_are_not_given_a_private_decision_that_was_superseded(site: Site) -> None:
+    ana = await create_web_group(site, is_public=False)
+    await site.world.get_actor("ben").send("/member join government")
+    await adopt_proposal(site, "Meet in May?")
+    await publish_group(ana)
+    await adopt_proposal(site, "Meet in June?")
+    await ana.send("/decision supersede D-1 by:D-2")
+    assert "Supersedes D-1" in (await ana.send("/decision show D-2")).text
+
+    visitor = site.make_client()
+    for path in ("/harmattan/D-2", "/harmattan/D-2.json", "/api/v1/groups/harmattan/decisions"):
+        text = (await visitor.get(path)).text
+        assert "Meet in June?" in text
+        assert not re.search(r"\bD-1\b", text), path

@@ -18,7 +18,6 @@ from commands.governance.decisions.commands import (
     RespondToChallenge,
     SupportAppeal,
 )
-from commands.governance.decisions.domain.outcomes import AppealRuling
 from commands.governance.decisions.selectors.disputes import list_gathering_appeals
 from commands.governance.decisions.services import appealing
 from commands.governance.decisions.views import cards
@@ -98,8 +97,7 @@ def support_appeal(ctx: Context, command: SupportAppeal) -> Reply:
 def decide_appeal(ctx: Context, command: DecideAppeal) -> Reply:
     """Rule on all open appeals, by confirming the outcome or setting it aside."""
     person_ids = appealing.record_ruling(ctx, command.decision, command.disposition, command.text)
-    confirmed = command.disposition is AppealRuling.CONFIRMED
-    text = Text("The outcome has been confirmed.") if confirmed else Text("The outcome has been set aside.")
+    text = cards.format_ruling(command.disposition)
     return Reply(estimates.estimate_delivery(ctx, person_ids, policies.URGENT_CHANGE).confirm(text))
 
 

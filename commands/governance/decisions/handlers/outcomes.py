@@ -17,7 +17,7 @@ from commands.common.context import Context
 from commands.governance.decisions import forms, permissions
 from commands.governance.decisions.commands import DetermineOutcome, ListDecisions, ShowDecision
 from commands.governance.decisions.selectors import available_buttons, entities
-from commands.governance.decisions.selectors.history import get_history
+from commands.governance.decisions.selectors.history import get_visible_history
 from commands.governance.decisions.services import determining
 from commands.governance.decisions.views import cards, history
 from commands.governance.objections.handlers.show import render_objection_steps
@@ -139,7 +139,7 @@ def render_decision_details_for_poll(ctx: Context, poll: Poll) -> RelatedDetails
 def _render_history_and_minority_views(
     ctx: Context, decision: Decision, objection_steps: Mapping[int, Block]
 ) -> tuple[Block, ...]:
-    events = history.render_history(get_history(ctx.tx, decision), objection_steps)
+    events = history.render_history(get_visible_history(ctx, decision), objection_steps)
     minority = appeals.list_minority_views(ctx.tx, decision.id)
     buttons = available_buttons.list_minority_view_buttons(ctx, decision, [view.author_number for view in minority])
     return to_blocks([events, cards.render_minority_views(minority), ButtonRow(buttons)])

@@ -6,6 +6,8 @@ from dataclasses import replace
 from operator import attrgetter
 from typing import Final
 
+from bot.framework.visibility import is_short_id_visible
+from commands.common.context import Context
 from commands.governance.decisions.domain.history import DecisionEvent, DecisionEventKind
 from commands.governance.decisions.domain.outcomes import AppealRuling, DeterminedOutcome
 from storage import history
@@ -37,7 +39,7 @@ EVENT_KINDS: Final[Mapping[DecisionAudit, DecisionEventKind]] = {
 def get_histories(tx: UnitOfWork, decisions: Sequence[Decision]) -> dict[int, list[DecisionEvent]]:
     """Return the history of some of a group's decisions by their ids, oldest event first, in two statements.
 
-    Whoever may see a decision may see all of it.
+    Before the events are shown one by one, they must pass `omit_private_events`.
     """
     if not decisions:
         return {}
@@ -73,12 +75,26 @@ def get_history(tx: UnitOfWork, decision: Decision) -> list[DecisionEvent]:
     return get_histories(tx, [decision])[decision.id]
 
 
+def omit_private_events(ctx: Context, events: Iterable[DecisionEvent]) -> list[DecisionEvent]:
+    """Leave out that a decision supersedes one which the caller may not see."""
+    return [
+        event
+        for event in events
+        if event.kind is not DecisionEventKind.SUPERSEDES or is_short_id_visible(ctx, event.other_decision_id)
+    ]
+
+
+def get_visible_history(ctx: Context, decision: Decision) -> list[DecisionEvent]:
+    """Return a decision's history as the caller may see it."""
+    return omit_private_events(ctx, get_history(ctx.tx, decision))
+
+
 def list_events_after(
-    tx: UnitOfWork, group_id: int, poll_numbers: Iterable[int], seq: int
+    ctx: Context, group_id: int, poll_numbers: Iterable[int], seq: int
 ) -> list[tuple[DecisionEvent, Decision]]:
     """List what has happened to the decisions of some polls since an audit entry, oldest first."""
-    found = [decision for number in poll_numbers if (decision := find_by_poll_number(tx, group_id, number))]
-    histories = get_histories(tx, found)
+    found = [decision for number in poll_numbers if (decision := find_by_poll_number(ctx.tx, group_id, number))]
+    histories = {key: omit_private_events(ctx, events) for key, events in get_histories(ctx.tx, found).items()}
     events = [(event, decision) for decision in found for event in histories[decision.id] if event.seq > seq]
     return sorted(events, key=lambda pair: (pair[0].seq, pair[1].id))
 

@@ -88,7 +88,7 @@ def determine_outcome(ctx: Context, command: DetermineOutcome) -> datetime | Non
     seq = audit.log_event(ctx, DecisionAudit.DETERMINED, entity, facts, rationale=rationale)
     _store_determination(ctx, before or _add_decision(ctx, poll, number, seq), seq, outcome, challenge_until)
     pending_outcomes.clear_pending(tx, poll.id)
-    _supersede_replaced_record(ctx, poll)
+    supersede_replaced_record(ctx, poll)
     announce_changed_outcome(ctx, poll)
     outbox.refresh_cards(tx, POLL_CARD_KIND, poll.key)
     return challenge_until
@@ -115,7 +115,7 @@ def finalize_record(ctx: Context, poll: Poll) -> None:
     row.outcome = designation
     row.declarer = poll.proposer
     row.challenge_until = challenge_until
-    _supersede_replaced_record(ctx, poll)
+    supersede_replaced_record(ctx, poll)
 
 
 def _find_record_designation(tx: UnitOfWork, poll: Poll) -> str | None:
@@ -135,7 +135,7 @@ def _find_record_designation(tx: UnitOfWork, poll: Poll) -> str | None:
     )
 
 
-def _supersede_replaced_record(ctx: Context, poll: Poll) -> None:
+def supersede_replaced_record(ctx: Context, poll: Poll) -> None:
     """Supersede the final record that a poll corrects, if there is one and the correction has been adopted."""
     if poll.agreement is None or poll.agreement.replaced_poll_id is None:
         return

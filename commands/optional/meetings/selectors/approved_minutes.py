@@ -57,11 +57,11 @@ def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocum
     )
 
 
-def list_later_events(tx: UnitOfWork, group_id: int, short_ids: Iterable[str], approval_seq: int) -> list[LazyText]:
+def list_later_events(ctx: Context, group_id: int, short_ids: Iterable[str], approval_seq: int) -> list[LazyText]:
     """Describe what has happened since the approval to the decisions of the polls among `short_ids`, oldest first."""
     numbers = {parse_short_id_number(short_id, "p") for short_id in short_ids if short_id.startswith("P-")}
     lines = []
-    for event, decision in list_events_after(tx, group_id, numbers, approval_seq):
+    for event, decision in list_events_after(ctx, group_id, numbers, approval_seq):
         title = link_title_to_entity_page(decision.poll.question, group_id, decision.short_id)
         label = Text("{before} · {item}", before=title, item=format_event_label(event))
         lines.append(format_event(event, label, ShortDay(event.occurred_at)))

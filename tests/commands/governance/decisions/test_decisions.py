@@ -236,7 +236,7 @@ async def test_response_to_a_challenge_can_change_the_outcome(world: World) -> N
         in (await dan.send("/decision accept D-1", expect="refusal")).text
     )
     assert (
-        "First select “Challenge” on the decision, then appeal if you disagree with the response."
+        "You have accepted the response to your challenge, so you can no longer appeal."
         in (await dan.send("/decision appeal D-1", expect="refusal")).text
     ), "before the window"
 

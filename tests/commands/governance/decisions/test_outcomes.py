@@ -99,11 +99,9 @@ async def test_outcome_stays_set_aside_until_it_is_determined_again(world: World
     appealed = await dan.send('/decision appeal D-1 "Ask others"')
     assert appealed.get_poll_outcome().startswith("Rough consensus (under appeal). dan has appealed.")
     ruled = await ben.send('/appeal decide D-1 "set aside" "Section 3"')
-    assert ruled.get_poll_outcome() == "Overturned on appeal. Previous outcome: Rough consensus."
-    assert (
-        ruled.get_post()
-        == "✗ Adopt?\nOverturned on appeal. Previous outcome: Rough consensus. All 4 stakeholder groups voted."
-    )
+    outcome = "Overturned on appeal. Previous outcome: Rough consensus. ana will determine the outcome by Wed 13 Jan,"
+    assert ruled.get_poll_outcome() == f"{outcome} 09:00."
+    assert ruled.get_post() == f"✗ Adopt?\n{outcome} 09:00. All 4 stakeholder groups voted."
     assert (
         await read_reply(eve, "/decision accept D-1", expect="refusal") == "This outcome has been set aside on appeal."
     )

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.support.database.verification import assert_verified
 from tests.support.harness import START, Actor, World
 from tests.support.scenarios.chat_and_email import open_chat_and_email_world
 from tests.support.scenarios.consensus_group import GNSO, IETF, create_determined_decision, determine_outcome
@@ -137,3 +138,63 @@ async def test_decision_that_adopted_the_present_rules_cannot_be_superseded(worl
     assert "present decision rules" in (await ana.send("/decision supersede D-2 by:D-3", expect="refusal")).text
     await decide('/charter propose majority overrides:"default_duration=6 days"', "P-4")
     await ana.send("/decision supersede D-2 by:D-4")
+
+
+async def test_member_can_challenge_while_another_appeals(world: World) -> None:
+    ana, ben, cleo, dan, _ = await challenge_twice(world)
+    await appeal(dan)
+    assert "First select" in (await ben.send('/decision appeal D-1 "Me too"', expect="refusal")).text
+    await ben.send('/decision challenge D-1 "New facts"')
+    await ana.send('/decision respond D-1 "They are old"')
+    assert "(under appeal)" in (await ana.send("/poll P-1")).text
+    assert "The area director will rule" in await appeal(ben)
+    assert "2 members have appealed" in (await cleo.send_dm("/inbox")).text
+
+
+async def test_changed_outcome_answers_the_appeals_against_the_old_one(world: World) -> None:
+    ana, ben, cleo, dan, _ = await challenge_twice(world)
+    await appeal(dan)
+    await cleo.send('/appeal decide D-1 confirmed "No error"')
+    await appeal(dan)
+    await ben.send('/decision challenge D-1 "New facts"')
+    await ana.send('/decision respond D-1 "Right" designation:"no rough consensus"')
+
+    assert "ana has changed the outcome." in (await dan.send_dm("/inbox")).text
+    assert "No appeal" in (await cleo.send('/appeal decide D-1 confirmed "Again"', expect="refusal")).text
+    assert "The area director will rule" in await appeal(dan)
+
+
+async def test_changed_outcome_can_be_challenged_for_a_whole_period(world: World) -> None:
+    ana, _, cleo, dan, eve = await create_determined_decision(world, IETF, "rough consensus")
+    await world.advance(days=61)
+    await dan.send('/decision challenge D-1 "No money"')
+    await world.advance(days=3)
+    assert "has now passed" in (await eve.send('/decision appeal D-1 "Late"', expect="refusal")).text
+    changed = await ana.send('/decision respond D-1 "Right" designation:"no rough consensus"')
+    assert "can be challenged until Tue 4 May" in changed.get_poll_outcome()
+
+    await world.advance(days=61)
+    await eve.send('/decision challenge D-1 "There was consensus"')
+    await world.advance(days=2)
+    await cleo.send('/decision challenge D-1 "Late"', expect="refusal")
+    await assert_verified(world)
+
+
+async def test_appellant_is_told_the_ruling_and_can_go_on_from_there(world: World) -> None:
+    _, _, cleo, dan, _ = await challenge_twice(world)
+    await appeal(dan)
+    await cleo.send('/appeal decide D-1 confirmed "No error"')
+    assert "has been confirmed. You can appeal to the next level until" in (await dan.send_dm("/inbox")).text
+    await dan.click("Appeal", expect="prompt")
+    assert "The IESG will rule" in await appeal(dan)
+
+
+async def test_correction_supersedes_its_record_whenever_a_response_adopts_it(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world, charter=IETF)
+    for line in ('/agreed "Rent the hall" present:all', '/poll edit P-1 question:"Rent the barn"'):
+        await ana.send(line)
+        await world.advance(days=30)
+    for challenger, outcome in ((ben, "no rough consensus"), (cleo, "rough consensus")):
+        await challenger.send('/decision challenge D-2 "It was otherwise"')
+        await ana.send(f'/decision respond D-2 "Right" designation:"{outcome}"')
+        assert ("D-1 Rent the hall. Superseded" in (await ana.send("/decision list")).text) is (challenger is cleo)
