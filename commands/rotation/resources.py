@@ -197,7 +197,7 @@ def _convert_turns(
         )
 
     def convert(turn: Turn) -> schemas.Turn:
-        standing = get_standing(turn, ctx.now, public=ctx.sees_only_public_content)
+        standing = get_standing(turn, ctx.now, public=ctx.is_outsider)
         return schemas.Turn(
             id=turn.short_id,
             rotation_id=turn.rotation.short_id,

@@ -19,7 +19,7 @@ class TurnStanding(StrEnum):
 
 
 def get_standing(turn: Turn, now: datetime, *, public: bool) -> TurnStanding:
-    """Return a turn's standing, as members or the `public` may know it."""
+    """Return a turn's standing, as members or the `public` may know it. That includes non-members in the channel."""
     if public or not turn.is_unfinished:
         return TurnStanding.SETTLED
     if needs_cover(turn, now):

@@ -69,7 +69,7 @@ def show_rotation(ctx: Context, command: ShowRotation) -> Reply:
 
 
 def _get_standings(ctx: Context, listed: Sequence[Turn]) -> dict[int, TurnStanding]:
-    return {turn.id: get_standing(turn, ctx.now, public=ctx.sees_only_public_content) for turn in listed}
+    return {turn.id: get_standing(turn, ctx.now, public=ctx.is_outsider) for turn in listed}
 
 
 def _list_buttons(ctx: Context, state: RotationState) -> list[Button]:
@@ -118,7 +118,7 @@ def _explain_turn_order(ctx: Context, target: Rotation | Turn) -> Reply:
     )
     if next_turn:
         explanation.append(labels.format_next_turn(next_turn))
-    if turn and (note := format_standing(turn, get_standing(turn, ctx.now, public=ctx.sees_only_public_content))):
+    if turn and (note := format_standing(turn, get_standing(turn, ctx.now, public=ctx.is_outsider))):
         explanation.insert(0, note)
     if turn:
         override_reason = "" if ctx.sees_only_public_content else plans.get_override_reason(ctx.tx, turn)

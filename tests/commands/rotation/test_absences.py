@@ -87,3 +87,17 @@ async def test_start_of_an_unanswered_turn_is_told_once_and_leaves_the_inbox(wor
     messages = (await world.advance(days=43)).list_dms("ben")
     assert sum("You are host" in text for text in messages) == 1
     assert "You are host" not in await read_inbox_text(ben)
+
+
+@pytest.mark.parametrize("line", ["/rotation show", "/rotation show T-1", "/rotation show R-1 section:order"])
+async def test_only_members_read_that_a_holder_is_away(world: World, line: str) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/rotation create scribe "every monday" starts:"7 december" pool:"@ben, @cleo, @dan" balanced:no')
+    await ben.send("/rotation accept T-1")
+    await ben.send('/away since:"7 december" until:"13 december"')
+
+    assert "Needs cover" in (await ana.send(line)).text
+    shown = (await world.get_actor("stranger").send(line)).text
+    assert "ben" in shown
+    assert "Needs cover" not in shown
+    assert "away" not in shown
