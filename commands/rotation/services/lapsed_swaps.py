@@ -10,6 +10,7 @@ from bot.i18n import Text
 from bot.rendering.phrases import join_sentences
 from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
+from commands.rotation.domain.confirmation import find_blocking_absence
 from commands.rotation.domain.plan import RotationState
 from commands.rotation.domain.roster import Roster, SwapRequest, find_swap_request
 from commands.rotation.views import labels
@@ -50,6 +51,8 @@ def _find_obstacle(state: RotationState, turn: Turn, request: SwapRequest, now: 
     partner = state.members_by_number.get(request.partner_number)
     if partner is None or not partner.is_taking_part:
         return Text("The member whom you asked no longer takes part in the rotation. You keep your turn.")
+    if find_blocking_absence(partner, turn, now):
+        return Text("The member whom you asked is away then. You keep your turn.")
     if request.return_turn_id is None:
         return None
     other = next((other for other in state.turns if other.id == request.return_turn_id), None)

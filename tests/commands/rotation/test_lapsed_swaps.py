@@ -14,6 +14,7 @@ LAPSED = "Request to swap ended without an answer"
     [
         ("cleo", "/rotation decline T-2", "no longer has the turn that you would get"),
         ("cleo", "/member leave", "no longer takes part"),
+        ("cleo", '/away since:"7 december" until:"13 december"', "is away then"),
         ("ana", "/rotation assign T-1 @dan", "no longer yours"),
         ("ana", '/rotation skip R-1 "7 december"', "called off"),
         ("cleo", "/rotation accept T-1", None),
