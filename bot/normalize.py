@@ -83,6 +83,16 @@ def make_confusable_skeleton(name: str) -> str:
     return skeleton or normalize_name(name)
 
 
+_MAX_WORDS_MOVED: Final = 4
+
+
+def list_reordered_skeletons(name: str) -> list[str]:
+    """List the skeletons of a name with its first words moved to its end. Either part may have several words."""
+    words = _BRACKETS.sub("", name).replace(",", " ").split()
+    counts = range(1, len(words))[:_MAX_WORDS_MOVED]
+    return [make_confusable_skeleton(" ".join(words[count:] + words[:count])) for count in counts]
+
+
 _LEGAL_FORMS: Final = (
     "ab ag as asa bhd bv co company corp corporation ev gmbh inc incorporated kg kk limited llc llp ltd ltda nv oy"
     " oyj plc pte pty pvt sa sarl sas sdn se sl spa srl ао ооо пао"

@@ -1,6 +1,7 @@
 """The names under which members are shown, so that nobody can pose as another member or as an officer."""
 
 import re
+from collections.abc import Sequence
 
 import sqlalchemy as sa
 from sqlmodel import col, select
@@ -12,7 +13,7 @@ from bot.domain.members import (
     Role,
 )
 from bot.ids import ParticipantNumber, PersonId
-from bot.normalize import list_bracketed_parts, make_confusable_skeleton, normalize_name
+from bot.normalize import list_bracketed_parts, list_reordered_skeletons, make_confusable_skeleton, normalize_name
 from storage.account import linking
 from storage.db.session import Session
 from storage.groups.tables import (
@@ -43,13 +44,24 @@ def find_namesake_number(session: Session, group_id: int, name: str) -> Particip
     return numbers[0] if len(numbers) == 1 else None
 
 
-_CURRENT_NAMESAKES = select(col(Membership.person_id)).where(*_IS_CONFUSABLE, MEMBERSHIP_NOT_ENDED_CONDITION)
+_CURRENT_NAMESAKES = select(col(Membership.person_id)).where(
+    IS_MEMBERSHIP_OF_PARTICIPANT_CONDITION,
+    col(Participant.group_id) == sa.bindparam("group_id"),
+    col(Participant.name_skeleton).in_(sa.bindparam("name_skeletons", expanding=True)),
+    MEMBERSHIP_NOT_ENDED_CONDITION,
+)
 
 
 def list_namesake_ids(session: Session, group_id: int, name: str) -> list[PersonId]:
-    """List the current members with a confusable name, including those to whose name a number was appended."""
-    params = {"group_id": group_id, "name_skeleton": make_confusable_skeleton(name)}
-    return [*session.exec(_CURRENT_NAMESAKES, params=params)]
+    """List the current members with a confusable name, including those to whose name a number was appended.
+
+    If there are none, those count who have the family name at the other end: "Eva Lund" for "Lund Eva".
+    """
+
+    def list_ids(skeletons: Sequence[str]) -> list[PersonId]:
+        return [*session.exec(_CURRENT_NAMESAKES, params={"group_id": group_id, "name_skeletons": skeletons})]
+
+    return list_ids([make_confusable_skeleton(name)]) or list_ids(list_reordered_skeletons(name))
 
 
 _ROLE_NAMES = frozenset((*ROLE_ALIASES, *(role.value for role in Role)))

@@ -45,6 +45,19 @@ async def test_name_is_recognised_in_another_spelling(ana: Actor, name: str) -> 
     assert QUESTION in await preview_import(ana, f"{name} <orla@new.example>")
 
 
+@pytest.mark.parametrize("row", ["Finch Orla,orla@new.example", '"FINCH, Orla",orla@new.example', "Finch Orla,"])
+async def test_name_is_recognised_in_the_other_order(site: Site, ana: Actor, row: str) -> None:
+    assert "the group already has Orla Finch" in await preview_import(ana, f"Name,Email\n{row}")
+    await ana.click("Save")
+    assert await list_addresses(site) == ["orla@old.example", "max@old.example"]
+
+
+async def test_name_in_the_same_order_is_preferred(site: Site, ana: Actor) -> None:
+    await ana.send('/member import "Finch Orla <finch@old.example>" namesakes:different send:yes')
+    await ana.send('/member import "Finch Orla <finch@new.example>" namesakes:same send:yes')
+    assert await list_addresses(site) == ["orla@old.example", "max@old.example", "finch@new.example"]
+
+
 async def test_each_row_has_its_own_answer(site: Site, ana: Actor) -> None:
     browser = await sign_in_as(site, "ana")
     preview = await browser.click("Continue", await browser.get("/harmattan/ask/member.import"), **{"f-list": NEW})

@@ -7,6 +7,7 @@ from bot.blocks import Block, Button, ButtonRow, StatusLine, Tone, to_blocks
 from bot.framework.buttons import make_continue_button
 from bot.framework.calls import format_arguments
 from bot.i18n import Bold, LazyText, Plural, Text
+from bot.normalize import make_confusable_skeleton
 from bot.rendering.phrases import join_sentences
 from commands.community.members.commands import ImportMembers, NamesakeChoice
 from commands.community.members.domain import ImportEntry
@@ -29,7 +30,9 @@ def render_question(entries: Sequence[ImportEntry], draft: str) -> tuple[Block, 
         name=Bold(first.listed.name),
         address=first.email_address,
     )
-    if first.is_name_only:
+    skeleton = make_confusable_skeleton(first.listed.name)  # A member's name may have her number after it.
+    is_reordered = not make_confusable_skeleton(first.namesakes[0].name).startswith(skeleton)
+    if first.is_name_only or is_reordered:
         question = Text(
             "The list has {name}, and the group already has {members}. Is this the same person? If you do not answer,"
             " the line is skipped.",
