@@ -218,3 +218,22 @@ async def test_question_about_the_order_of_dates_is_no_error(site: Site) -> None
     for asked in (creating, importing):
         assert "Column “Term”: day or month first?" in asked.visible_text
         assert not asked.dom.select(".error")
+
+
+@pytest.mark.parametrize(
+    "heading",
+    [
+        "Name\tEmail\t\nName\tWork\tHome",
+        "Name\tOrganisation\tContact\nName\tOrganisation\tEmail",
+        "Name\t\tEmail\nFirst\tLast\tEmail",
+    ],
+)
+def test_heading_of_two_rows_is_one_heading(heading: str) -> None:
+    pasted = PastedMemberList(f"{heading}\nEva\tLund\teva@example.org")
+    assert pasted.heading == heading.split("\n")[1].split("\t")
+    assert [(row.number, row.cells[0]) for row in pasted.rows] == [(3, "Eva")]
+    assert not pasted.skipped
+
+
+def test_value_that_repeats_its_heading_begins_no_second_row() -> None:
+    assert [row.cells[0] for row in PastedMemberList("Name\tVoting\nEva Lund\tVoting").rows] == ["Eva Lund"]
