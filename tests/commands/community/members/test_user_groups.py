@@ -129,3 +129,13 @@ async def test_matching_name_does_not_claim_a_privileged_invitation(world: World
     listed = (await ana.send("/member list")).text.partition("Notifications")[0]
     assert listed.count("Gita") == 2, "whoever is called like a coordinator of the list is a member like all others"
     assert listed.count("Hana") == 1
+
+
+@pytest.mark.parametrize(("arguments", "role"), [("", "observer"), (" role:member", "member")])
+async def test_user_group_gives_no_vote_back_to_an_observer_who_left(world: World, arguments: str, role: str) -> None:
+    ana, ben = await create_group(world, members={"ana": GOVERNMENT, "ben": CIVIL})
+    await ana.send("/member role @ben observer")
+    await ben.send("/member leave")
+    await ana.send_with_user_groups(f"/member add @civil civil{arguments}", make_civil_user_group("ben", "dan"))
+    members = await read_memberships(world)
+    assert (members["ben"].role, members["dan"].role) == (role, "member")
