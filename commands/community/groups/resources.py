@@ -131,6 +131,8 @@ def get_settings(ctx: Context, command: commands.ShowManageMenu) -> schemas.Grou
     """Get a group's settings. Only members can read them."""
     group = ctx.group
     voters = voter_rolls.count_eligible_voters(ctx.tx, group.id)
+    roster_seats = find_roster_seats(ctx.tx, group.id, ctx.now)
+    seats = roster_seats.split_by_stakeholder() if roster_seats else {}
     refs = get_stakeholder_group_refs(ctx)
     add_list = button_for(
         Text("Add a mailing list"),
@@ -172,7 +174,11 @@ def get_settings(ctx: Context, command: commands.ShowManageMenu) -> schemas.Grou
     return schemas.GroupSettings(
         public_from=group.public_from,
         stakeholder_groups=[
-            schemas.StakeholderGroupSize(**dict(refs[stakeholder_id]), voter_count=voters[name])
+            schemas.StakeholderGroupSize(
+                **dict(refs[stakeholder_id]),
+                voter_count=voters[name],
+                seats=seats[name].to_schema(ctx) if name in seats else None,
+            )
             for stakeholder_id, name in groups.list_open_stakeholder_ids_and_names(ctx.tx, group.id)
         ],
         coordinator_settings=_get_coordinator_settings(ctx) if ctx.is_coordinator else None,

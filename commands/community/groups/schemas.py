@@ -94,6 +94,8 @@ class StakeholderGroupSize(StakeholderGroupRef):
     """A stakeholder group with its size."""
 
     voter_count: int
+    seats: Seats | None
+    """Null if it has none, or if votes belong to people."""
 
 
 class Channel(Schema):

@@ -122,6 +122,8 @@ class RulesComparison(Schema):
     proposed: Preset
     differences: list[Difference]
     is_unchanged: bool
+    keeps_overrides: bool
+    """Whether the proposal keeps settings of the group's own that the preset drops if `votes` is not given."""
     needs_vote: bool
     """False while the group is forming, when a coordinator can change the rules directly."""
     vote_label: str | None

@@ -101,6 +101,32 @@ async def test_the_settings_lead_back_to_the_unmodified_preset(site: Site) -> No
     assert not (await site.world.read_db(lambda tx: charters.get_current(tx, 1))).overrides
 
 
+@pytest.mark.parametrize("votes", ["person", "organisation"])
+async def test_a_group_with_seats_returns_to_the_unmodified_preset_with_one_change(site: Site, votes: str) -> None:
+    chair = site.world.get_actor("ana")
+    await chair.send("/group create Forum votes:organisation")
+    ana = await sign_in_as(site, "ana")
+    path = f"/~1/settings/rules/review?preset=majority&votes={votes}"
+    assert "without your changes" not in (await ana.get(path)).visible_text
+    await chair.send('/charter propose majority overrides:"threshold=2/3"')
+
+    review = await ana.click("Review these rules without your changes", await ana.get(path))
+    await ana.click("Adopt Simple majority", review)
+
+    assert not (await site.world.read_db(lambda tx: charters.get_current(tx, 1))).overrides
+
+
+async def test_the_settings_count_the_seats_of_each_stakeholder_group(site: Site) -> None:
+    chair = site.world.get_actor("ana")
+    await chair.send('/group create Forum stakeholders:"Issuers, Users" votes:organisation')
+    await chair.send("/member add @ada @ben stakeholder:Issuers affiliation:Benco")
+    ana = await sign_in_as(site, "ana")
+    assert (await ana.get("/~1/settings/stakeholders")).dom.list_texts("td.number") == ["1 seat", "0 seats"]
+
+    await chair.send("/charter propose majority votes:person")
+    assert (await ana.get("/~1/settings/stakeholders")).dom.list_texts("td.number") == ["2 voting", "0 voting"]
+
+
 async def test_a_vote_on_the_rules_can_introduce_seats(world: World) -> None:
     ana, *others = world.get_actors("ana", "ada", "ben")
     await ana.send("/group create Forum stakeholders:none")
