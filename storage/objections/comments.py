@@ -9,8 +9,8 @@ from sqlalchemy.orm import aliased
 from sqlmodel import col, func, select
 
 from bot.ids import ParticipantNumber, PersonId
-from storage.audit_tables import make_personal_text_expression
-from storage.db.base import format_short_id
+from storage.audit_tables import AuditEntry, PersonalValue, make_personal_text_expression
+from storage.db.base import format_short_id, make_short_id_expression
 from storage.db.session import Session
 from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CONDITION, Membership
 from storage.members.memberships import make_participant_name_expression
@@ -332,6 +332,24 @@ def hide_identical_comments(session: Session, comment: Objection, ruled_by: Part
         ruled_by_number=ruled_by,
         ruling_seq=ruling_seq,
     )
+
+
+def get_hidden_texts(session: Session, group_id: int, first_seq: int, last_seq: int) -> set[str]:
+    """Return the wordings of public comments, and the responses to them, that were logged in a range and then hidden.
+
+    What a comment said before it was hidden stays hidden when its author rewords it.
+    """
+    query = (
+        select(PersonalValue.value)
+        .join_from(PersonalValue, AuditEntry)
+        .join(
+            Objection,
+            (col(Objection.group_id) == group_id) & (make_short_id_expression(Objection, "O") == AuditEntry.subject),
+        )
+        .where(PersonalValue.group_id == group_id, col(PersonalValue.seq).between(first_seq, last_seq))
+        .where(Objection.kind == ObjectionKind.PUBLIC_COMMENT, col(Objection.ruling_seq) > AuditEntry.seq)
+    )
+    return set(session.exec(query))
 
 
 class HiddenComments(NamedTuple):

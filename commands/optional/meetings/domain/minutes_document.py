@@ -1,6 +1,6 @@
 """The structure of the minutes, from which their text, their page and their Markdown are all made."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from enum import StrEnum
 from typing import Final
@@ -24,7 +24,7 @@ from bot.i18n import (
     TextList,
     map_text_args,
 )
-from bot.rendering.phrases import join_lines
+from bot.rendering.phrases import format_text_or_erased_placeholder, join_lines
 
 
 class SectionKind(StrEnum):
@@ -106,6 +106,15 @@ class MinutesDocument:
                 heading=placeholder if quotes_hidden(section.heading) else section.heading,
                 lines=tuple(line for line in section.lines if not quotes_hidden(line)),
             )
+            for section in self.sections
+        )
+        return replace(self, sections=tuple(sections))
+
+    def omit_comments(self, texts: Collection[str]) -> MinutesDocument:
+        """Return a copy without the lines that give one of these texts as a comment, or as a response to one."""
+        quoted = [*map(format_text_or_erased_placeholder, texts)]
+        sections = (
+            replace(section, lines=tuple(line for line in section.lines if line.args.get("title") not in quoted))
             for section in self.sections
         )
         return replace(self, sections=tuple(sections))

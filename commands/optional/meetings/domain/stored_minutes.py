@@ -6,6 +6,7 @@ up again when they are read.
 
 import json
 import re
+from collections.abc import Mapping
 from typing import Final
 
 from bot.blocks import Paragraph
@@ -17,7 +18,9 @@ from commands.optional.meetings.domain.minutes_document import PART_HEADINGS, Mi
 PLACEHOLDER_PREFIX: Final = "\x02"
 """A control character, which users cannot type."""
 PARTICIPANT_FIELD: Final = "participant"
-"""It precedes a participant number. Any other field precedes the number of an audit entry."""
+"""It precedes a participant number."""
+QUESTION_FIELD: Final = "poll_question"
+"""It precedes the number of a poll whose question names people. Any other field precedes that of an audit entry."""
 _STORED_PLACEHOLDER: Final = re.compile(r'"(\\u0002\w+ \d+)"')
 
 
@@ -59,6 +62,13 @@ def deserialize_minutes(stored: str) -> MinutesDocument:
         for section in packed["sections"]
     )
     return MinutesDocument(unpack_text(packed["title"]), tuple(sections), unpack_text(packed["closing"]))
+
+
+def insert_placeholders(stored: str, placeholders: Mapping[str, str]) -> str:
+    """Replace names and texts in stored minutes by their placeholders. Without any, the minutes stay as they are."""
+    document = deserialize_minutes(stored)
+    replaced = document.map_args(lambda arg: placeholders.get(arg, arg) if isinstance(arg, str) else arg)
+    return stored if replaced == document else serialize_minutes(replaced)
 
 
 # OLDER DATA: Up to 0.8.0, minutes were stored as a reply with one paragraph for each section, whose heading is known

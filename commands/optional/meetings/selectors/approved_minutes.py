@@ -12,20 +12,28 @@ from commands.common.context import Context
 from commands.governance.decisions.selectors.history import list_events_after
 from commands.governance.decisions.views.history import format_event, format_event_label
 from commands.optional.meetings.domain.minutes_document import MinutesDocument, format_heading
-from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, PLACEHOLDER_PREFIX, deserialize_minutes
+from commands.optional.meetings.domain.stored_minutes import (
+    PARTICIPANT_FIELD,
+    PLACEHOLDER_PREFIX,
+    QUESTION_FIELD,
+    deserialize_minutes,
+)
 from commands.optional.meetings.views import cards
 from commands.optional.meetings.views.minutes_text import ApprovedVersion
 from storage import audit_queries
+from storage.objections import comments
 from storage.optional.meetings import minutes as stored_minutes
 from storage.optional.meetings.meetings import Meeting
+from storage.polls import polls
 from storage.session import UnitOfWork
 
 
 def find_approved_version(ctx: Context, meeting: Meeting) -> ApprovedVersion | None:
     """Return a meeting's approved minutes as the caller may see them, or None for a draft.
 
-    Once the wording of a poll is hidden, outsiders get neither the lines that quote it nor the exact copy. That is
-    decided at each reading, so it also holds for a poll that was hidden earlier, and ends when the hiding is undone.
+    Once the wording of a poll is hidden, outsiders get neither the lines that quote it nor the exact copy. A hidden
+    comment is kept from members too. That is decided at each reading, so it also holds for what was hidden under an
+    earlier release, and ends when the hiding is undone.
     """
     stored = stored_minutes.find_minutes(ctx.tx, meeting.id) if meeting.approved_at else None
     if stored is None:
@@ -34,6 +42,11 @@ def find_approved_version(ctx: Context, meeting: Meeting) -> ApprovedVersion | N
     document = read_document(ctx.tx, meeting, stored.public_text if is_public else stored.text)
     is_hidden = cache(lambda short_id: not visibility.is_short_id_visible(ctx, short_id))
     visible = document.omit_entities(is_hidden, format_heading(cards.HIDDEN_AGENDA_ITEM_PLACEHOLDER))
+    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
+    assert meeting.ended_seq is not None, "only the minutes of an ended meeting are approved"
+    visible = visible.omit_comments(
+        comments.get_hidden_texts(ctx.tx, meeting.group_id, meeting.began_seq, meeting.ended_seq)
+    )
     if visible != document:
         return ApprovedVersion(visible, is_erased=True)
     copy = ctx.tx.get(stored_minutes.MinutesCopy, (meeting.id, is_public))
@@ -50,6 +63,8 @@ def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocum
             return audit_queries.get_participant_name(tx, meeting.group_id, ParticipantNumber(int(number))) or Text(
                 "Someone"
             )
+        if field == QUESTION_FIELD and (poll := polls.find_by_number(tx, meeting.group_id, int(number))):
+            return poll.question
         return audit_queries.find_personal_value(tx, meeting.group_id, int(number), field) or Text("(text erased)")
 
     return deserialize_minutes(stored).map_args(

@@ -13,7 +13,7 @@ from commands.common.context import Context
 from commands.optional.meetings import permissions
 from commands.optional.meetings.domain import stored_minutes
 from commands.optional.meetings.domain.minutes_document import MinutesDocument, join_paragraphs, spell_out_dates
-from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, make_placeholder
+from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, QUESTION_FIELD, make_placeholder
 from commands.optional.meetings.selectors import minutes
 from commands.optional.meetings.selectors.approved_minutes import read_document
 from storage import audit, audit_queries
@@ -24,6 +24,7 @@ from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings import minutes as approved_minutes
 from storage.optional.meetings.meetings import Meeting
 from storage.optional.meetings.minutes import ApprovedMinutes, MinutesCopy
+from storage.polls import personnel
 from storage.services import contributions
 from storage.session import UnitOfWork
 
@@ -47,7 +48,7 @@ def approve_minutes(ctx: Context, meeting: Meeting) -> None:
     """Approve and store a meeting's minutes, and add their hash to the audit log.
 
     If the public version differs, only members see the hash of theirs. Anyone could otherwise use it to
-    find out by trial who sent apologies.
+    find out by trial who sent apologies. For the same reason, only they see the hash of what pages are made from.
     """
     complete = minutes.compile_minutes(ctx.registry, ctx.tx, meeting, ctx.now)
     group = ctx.group
@@ -60,7 +61,9 @@ def approve_minutes(ctx: Context, meeting: Meeting) -> None:
     members_text, public_text = (_format_exact_text(ctx.tx, meeting, document) for document in documents)
     members_hash, public_hash = map(audit_chain.hash_entry, (members_text, public_text))
     logged_hash = public_hash if is_public else members_hash
-    members = {"sha256": members_hash} if members_hash != logged_hash else None
+    members = {approved_minutes.PAGES_HASH_FACT: approved_minutes.hash_pages(stored.text, stored.public_text)}
+    if members_hash != logged_hash:
+        members["sha256"] = members_hash
     audit.log_event(ctx, MeetingAudit.MINUTES_APPROVED, meeting, {"sha256": logged_hash}, member_facts=members)
     _add_copies(ctx.tx, stored, {False: members_text, True: public_text}, {False: members_hash, True: logged_hash})
     meeting.approved_at = ctx.now
@@ -74,6 +77,9 @@ def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
     copies = [tx.get(MinutesCopy, (meeting.id, is_public)) for is_public in (False, True)]
     if stored is None or any(copies):
         return
+    placeholders = _make_poll_placeholders(tx, meeting.group_id)
+    stored.text = stored_minutes.insert_placeholders(stored.text, placeholders)
+    stored.public_text = stored_minutes.insert_placeholders(stored.public_text, placeholders)
     texts = {
         is_public: _format_exact_text(tx, meeting, read_document(tx, meeting, text))
         for is_public, text in ((False, stored.text), (True, stored.public_text))
@@ -83,8 +89,16 @@ def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
     )
 
 
-def erase_copies(ctx: Context, event: ParticipantErasing) -> None:
-    """Erase the exact copies that have a participant's name or words. They are found by reference, never by name."""
+def erase_from_minutes(ctx: Context, event: ParticipantErasing) -> None:
+    """Erase the exact copies that have a participant's name or words, and the name in generated agenda items.
+
+    Both are found by reference, never by name.
+    """
+    about = personnel.list_polls_about_people(ctx.tx, event.group_id)
+    about = [poll for poll in about if event.participant_number in poll.participant_numbers]
+    questions = {(poll.short_id,): poll.audit_question for poll in about if poll.audit_question != poll.question}
+    for item in agenda_items.list_generated(ctx.tx, event.group_id) if questions else ():
+        item.title = questions.get(item.short_ids, item.title)
     copies = approved_minutes.list_copy_references(ctx.tx, event.group_id)
     if not copies:
         return
@@ -94,6 +108,7 @@ def erase_copies(ctx: Context, event: ParticipantErasing) -> None:
         for value in values
         if value.field not in contributions.ERASURE_EXEMPT_FIELDS
     }
+    erased.update(make_placeholder(QUESTION_FIELD, poll.number) for poll in about)
     approved_minutes.erase_copies(ctx.tx, [key for key, names in copies.items() if not erased.isdisjoint(names)])
 
 
@@ -145,11 +160,22 @@ def _store_documents(
         if names[number]
     }
 
+    placeholders = _make_poll_placeholders(tx, meeting.group_id) | placeholders
+
     def serialize(version: MinutesDocument) -> str:
-        return stored_minutes.serialize_minutes(
-            version.map_args(lambda arg: placeholders.get(arg, arg) if isinstance(arg, str) else arg)
-        )
+        return stored_minutes.insert_placeholders(stored_minutes.serialize_minutes(version), placeholders)
 
     stored = ApprovedMinutes(meeting_id=meeting.id, text=serialize(document), public_text=serialize(public_document))
     tx.add(stored)
     return stored
+
+
+def _make_poll_placeholders(tx: UnitOfWork, group_id: int) -> dict[str, str]:
+    """Make placeholders for the question of each recall, and the names under which elections list their candidates."""
+    placeholders = {}
+    for poll in personnel.list_polls_about_people(tx, group_id):
+        for number, name in zip(poll.participant_numbers, poll.options, strict=False):
+            placeholders[name] = make_placeholder(PARTICIPANT_FIELD, number)
+        if poll.audit_question != poll.question:
+            placeholders[poll.question] = make_placeholder(QUESTION_FIELD, poll.number)
+    return placeholders

@@ -1,17 +1,22 @@
 """Approved minutes keep the text that was hashed, until a part of it is erased or hidden."""
 
+import re
 from dataclasses import replace
 
 import pytest
 import sqlalchemy as sa
 from sqlmodel import select
 
+from adapters.web.services.pages import PublicPages
 from bot.domain import audit_chain
-from storage.optional.meetings.minutes import MinutesCopy
+from storage.audit_tables import PersonalValue
+from storage.optional.meetings.meetings import Meeting
+from storage.optional.meetings.minutes import ApprovedMinutes, MinutesCopy
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World
-from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.scenarios.poll_group import list_audit_facts
+from tests.support.web.site import fetch_public_page
 
 ERASED = "erased or hidden"
 
@@ -31,7 +36,8 @@ async def approve(world: World, language: str = "en") -> list[Actor]:
 
 async def is_as_hashed(world: World, reader: Actor) -> bool:
     text = (await reader.send("/meeting show M-1 text")).text
-    return await list_audit_facts(world, "meeting.minutes_approved") == [{"sha256": audit_chain.hash_entry(text)}]
+    (facts,) = await list_audit_facts(world, "meeting.minutes_approved")
+    return facts["sha256"] == audit_chain.hash_entry(text)
 
 
 @pytest.mark.parametrize("language", ["en", "ar", "zh"])
@@ -87,6 +93,77 @@ async def test_verification_notices_a_changed_copy(world: World) -> None:
     await world.app.store.write(lambda tx: tx.exec(sa.update(MinutesCopy).values(text="We agreed to everything.")))
 
     assert "The minutes of M-1 are not those that were approved." in (await ana.send("/audit verify")).text
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize(
+    "forgery",
+    [
+        sa.update(ApprovedMinutes).values(text=sa.func.replace(ApprovedMinutes.text, "Council", "Cabal")),
+        sa.update(ApprovedMinutes).values(public_text=ApprovedMinutes.text),
+        sa.delete(ApprovedMinutes),
+        sa.update(Meeting).values(approved_at=None),
+        sa.delete(PersonalValue).where(PersonalValue.value.contains("pages_sha256")),
+    ],
+)
+async def test_verification_notices_a_changed_page(world: World, forgery: sa.Executable) -> None:
+    ana, *_ = await approve(world)
+
+    await world.app.store.write(lambda tx: tx.connection().execute(forgery))
+
+    assert "The page of M-1 does not show the minutes that were approved." in (await ana.send("/audit verify")).text
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("comment", ["Ben is a thief", "Ben is a thief.\nHe has the kettle."])
+async def test_comment_that_is_hidden_later_leaves_the_minutes(world: World, comment: str) -> None:
+    ana, _, cleo, dan = await create_group(world)
+    await publish_group(ana)
+    await ana.send('/call "The report" asks:comments closes:"in 9 days"')
+    await ana.send('/meet "Council" "in 1 hour"')
+    await world.advance(minutes=65)
+    await dan.send(f'/objection raise P-1 text:"{comment}"')
+    await cleo.send('/objection raise P-1 text:"More tea"')
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+
+    async def find(words: str) -> list[bool]:
+        pages = [await fetch_public_page(PublicPages(world.app.engine, ""), f"/tea/M-1{end}") for end in ("", ".md")]
+        replies = [await ana.send(line) for line in ("/minutes M-1", "/meeting show M-1 text")]
+        return [words in each.text for each in (*pages, *replies)]
+
+    assert all(await find("thief"))
+    await ana.send('/comment hide O-1 "Libel" confirmed:yes')
+    await ana.click("Undo")
+    assert all(await find("thief"))
+
+    await ana.send('/comment hide O-1 "Libel" confirmed:yes')
+
+    assert not any(await find("thief"))
+    assert all(await find("More tea"))
+    assert ERASED in (await ana.send("/minutes M-1")).text
+    await assert_verified(world)
+
+
+@pytest.mark.postgres
+async def test_erasure_reaches_the_question_of_a_recall(world: World) -> None:
+    """Dan is named only as the successor, in an agenda item and in the outcome."""
+    ana, ben, cleo, dan = await create_group(world)
+    await world.advance(days=15)
+    await ben.send("/member recall @ana by:@dan")
+    await ana.send('/meet "Council" "in 1 hour"')
+    await world.advance(minutes=65)
+    await ana.send("/agenda next")
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    lines = "/minutes M-1", "/meeting show M-1 text", "/agenda show M-1"
+    assert all([re.search(r"\bdan\b", (await cleo.send(line)).text) for line in lines])
+    assert await is_as_hashed(world, ana)
+
+    await dan.send("/privacy erase confirmed:yes")
+
+    assert not any([re.search(r"\bdan\b", (await cleo.send(line)).text) for line in lines])
+    await assert_verified(world)
 
 
 async def test_copy_has_one_style_of_dates_and_every_deadline_its_hour(world: World) -> None:
