@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.harness import Actor, World
-from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.groups import create_group, make_first_decision
 
 
 @pytest.fixture
@@ -60,3 +60,44 @@ async def test_undo_makes_the_list_partial_again(ana: Actor) -> None:
     await ana.click("Undo")
 
     assert "Quorum not shown" in (await ana.send("/minutes M-1")).text
+
+
+@pytest.mark.parametrize(
+    ("line", "quorum"),
+    [
+        ("/minutes write M-1 who:@ana,@cleo,@dan confirmed:yes", "Quorum met"),
+        ("/minutes write M-1 who:@ana,@ben,@cleo confirmed:yes", "Quorum not met: the rules need more voters from"),
+        ("/meeting rsvp M-1 present @ana @ben @cleo", "Quorum not shown: the rules need more voters from"),
+    ],
+)
+async def test_quorum_needs_the_stakeholder_groups_that_a_poll_needs(world: World, line: str, quorum: str) -> None:
+    """Three stakeholder groups must take part. Ana and Ben are in the same one until after the call."""
+    ana, *_ = await create_group(world, charter="balanced")
+    await ana.send('/meet "Call" yesterday 15:00 confirmed:yes')
+    await ana.send(line)
+
+    await ana.send('/member edit @ben stakeholder:"technical community"')
+
+    assert quorum in (await ana.send("/minutes M-1")).text
+
+
+async def test_new_members_do_not_make_up_the_quorum(world: World) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await make_first_decision(ana, ben, cleo)
+    await world.advance(days=30)
+    for name in ("eve", "fay"):
+        await world.get_actor(name).send("/join government")
+    await ana.send('/meet "Call" yesterday 15:00 confirmed:yes')
+
+    for who, quorum in (("@ana,@eve,@fay", "Quorum not met: 4 needed."), ("@ana,@ben", "Quorum met: 2 needed.")):
+        await ana.send(f"/minutes write M-1 who:{who} confirmed:yes")
+        assert quorum in (await ana.send("/minutes M-1")).text
+
+
+async def test_one_of_two_voters_is_no_quorum(world: World) -> None:
+    ana, _ = await create_group(world, members={"ana": "", "ben": "government"})
+    await ana.send('/meet "Call" yesterday 15:00 confirmed:yes')
+
+    await ana.send("/minutes write M-1 who:@ana confirmed:yes")
+
+    assert "Quorum not met: 2 needed." in (await ana.send("/minutes M-1")).text
