@@ -11,14 +11,13 @@ from storage.optional.meetings.meetings import Meeting, MeetingTemplate
 
 
 def is_call_of(meeting: Meeting, template: MeetingTemplate) -> bool:
-    """Return whether a meeting belongs to a series, or has its title.
+    """Return whether a meeting belongs to a series, or is a single one with its title.
 
-    A call at two alternating hours is two series with one title. Two series without a title have nothing in common.
+    Another series has its own list even under the same title, which may be all that two regions' calls share.
     """
-    if meeting.template is template:
-        return True
-    is_alike = normalize_name(meeting.usual_title) == normalize_name(template.title)
-    return is_alike and bool(template.title or meeting.template is None)
+    if meeting.template:
+        return meeting.template is template
+    return normalize_name(meeting.title) == normalize_name(template.title)
 
 
 def is_same_call(meeting: Meeting, origin: Meeting) -> bool:
@@ -31,7 +30,8 @@ def is_same_call(meeting: Meeting, origin: Meeting) -> bool:
 def find_taker(item: AgendaItem, planned: Sequence[Meeting]) -> Meeting | None:
     """Return the meeting that has a waiting item which is not standing, or None if it still has to be scheduled.
 
-    That is its own meeting if that has returned, or else the next of the same call, or else the group's next meeting.
+    That is its own meeting if that has returned, or else the next of the same call. If there is none, it is the next
+    with the same title, such as that of a series which replaces another, or else the group's next meeting.
     The items of a later date do not go to an earlier date of its series, because they may not be ready by then.
 
     Args:
@@ -43,7 +43,8 @@ def find_taker(item: AgendaItem, planned: Sequence[Meeting]) -> Meeting | None:
         return origin
     calls = [meeting for meeting in planned if is_same_call(meeting, origin)]
     if not calls:
-        return next(iter(planned), None)
+        title = normalize_name(origin.usual_title)
+        return min(planned, key=lambda meeting: normalize_name(meeting.usual_title) != title, default=None)
     if origin.began_at or origin.template is None:
         return calls[0]
     return next((call for call in calls if not call.template or call.occurrence_at >= origin.occurrence_at), None)

@@ -7,6 +7,7 @@ from typing import Final
 from bot.dates.timezones import end_of_day, is_end_of_day, start_of_day
 from bot.errors import CommandError, invalid_argument_error
 from bot.i18n import ShortDay, Text
+from bot.normalize import normalize_name
 from commands.common.context import Context
 from commands.optional.meetings.domain import agenda_lists
 from commands.optional.meetings.domain.series_dates import CALENDAR_DATES, LaterDate
@@ -47,9 +48,12 @@ def find_series(tx: UnitOfWork, meeting: Meeting) -> MeetingTemplate | None:
 
 
 def find_successor(tx: UnitOfWork, template: MeetingTemplate) -> MeetingTemplate | None:
-    """Return another series with the same title, which keeps the list if this one ends."""
-    calls = (row for row in list_planned(tx, template.group_id) if agenda_lists.is_call_of(row, template))
-    return next((row.template for row in calls if row.series and row.template is not template), None)
+    """Return another series with the same title, which can take over the standing items if this one ends."""
+    title = normalize_name(template.title)
+    others = (row.template for row in list_planned(tx, template.group_id) if row.series and row.template)
+    return next(
+        (other for other in others if title and other is not template and normalize_name(other.title) == title), None
+    )
 
 
 def list_waiting_in_series(tx: UnitOfWork, template: MeetingTemplate) -> list[AgendaItem]:

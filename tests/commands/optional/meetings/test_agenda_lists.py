@@ -215,11 +215,22 @@ async def test_ending_a_series_asks_about_its_list(world: World, ana: Actor, ans
     assert await list_titles(ana, '"11 dec"') == []
 
 
-async def test_call_at_two_hours_has_one_list(world: World, ana: Actor) -> None:
+async def test_two_series_with_one_title_have_two_lists(world: World, ana: Actor) -> None:
+    await ana.send('/meet "Main call" "every monday 21:00"')
+    await ana.send('/agenda add M-1 "Apologies" standing:yes')
+    await ana.send("/agenda add M-1 Budget | Venue")
+    assert "Thu 10 Dec" in (await ana.send("/agenda postpone M-1 Venue")).text
+    assert "Thu 10 Dec" in (await ana.send('/meeting cancel M-1 "Clash" series:no')).text
+    assert await list_titles(ana, "M-3") == []
+    assert await list_titles(ana, '"10 dec"') == ["Apologies", "Budget", "Venue"]
+
+
+async def test_series_that_replaces_another_can_take_its_list(world: World, ana: Actor) -> None:
     await ana.send('/meet "Main call" "every monday 21:00"')
     await ana.send('/agenda add M-1 "Apologies" standing:yes')
     await ana.send('/agenda add M-1 "Budget"')
-    await ana.send('/meeting cancel M-1 "Too early" series:yes')
+    await ana.send('/meeting cancel M-1 "Too early" series:yes', expect="prompt")
+    await ana.click("Move to the next meeting")
     assert await list_titles(ana, "M-3") == ["Apologies", "Budget"]
     await world.advance(days=7)
     assert await list_titles(ana, '"14 dec"') == ["Apologies"]
