@@ -23,7 +23,7 @@ from bot.framework.calls import Call, button_for
 from bot.framework.commands import Command, FormSpec
 from bot.framework.params import BoolParam, Cleared, CustomParam, TextParam, ValueSyntax
 from bot.frozen import frozen
-from bot.i18n import Code, LazyText, ShortDay, Text, join_and, join_or
+from bot.i18n import Code, LazyText, ShortDateTime, ShortDay, Text, join_and, join_or
 
 SERIES_FIELDS: Final = ("every", "until", "skip", "pause", "starts", "unskip")
 """The parameters of `SeriesEdit` in the order of a form, most important first."""
@@ -224,6 +224,17 @@ def render_free_dates(
         dates=join_and(*map(format_day, seen)),
     )
     return Paragraph(text), ButtonRow(buttons)
+
+
+def format_settled_date(change: RuleChange, settled: datetime | None, now: datetime) -> Text | None:
+    """Name the date of a new rule that is left out because its former one, `settled`, was dealt with in advance."""
+    at = change.find_new_time(settled) if settled and settled > now else None
+    if at is None or at <= now:
+        return None
+    return Text(
+        "The new schedule leaves out {day}, because the date that it replaces was already done, cancelled or moved.",
+        day=ShortDateTime(at),
+    )
 
 
 def format_days_argument(days: DayRange) -> str:

@@ -160,7 +160,9 @@ async def test_the_next_call_does_not_move_into_a_cancelled_week(world: World, l
 async def test_a_task_that_has_ended_early_does_not_return_in_its_week(world: World, line: str) -> None:
     ana, _ = await start(world, "action edit", "every wednesday 15:00")
     await ana.send(line)
-    assert "due Fri 11 Dec" in (await ana.send("/action edit A-2 every:friday")).text
+    receipt = (await ana.send("/action edit A-2 every:friday")).text
+    assert "due Fri 11 Dec" in receipt
+    assert "leaves out Fri 4 Dec" in receipt
     await ana.send("/group pause 25 dec")  # Every series looks for its next date again.
     assert "Fri 11 Dec" in (await ana.send("/action show A-2")).text
 
@@ -168,7 +170,9 @@ async def test_a_task_that_has_ended_early_does_not_return_in_its_week(world: Wo
 async def test_a_reminder_that_was_done_in_advance_does_not_return_in_its_week(world: World) -> None:
     ana, edit = await start(world, "reminder edit", "every wednesday 15:00")
     await ana.send("/reminder done N-1")
-    assert "Fri 11 Dec" in (await ana.send(f"{edit} every:friday")).text
+    receipt = (await ana.send(f"{edit} every:friday")).text
+    assert "Fri 11 Dec" in receipt
+    assert "leaves out Fri 4 Dec" in receipt
 
 
 async def test_a_skipped_digest_follows_too(world: World) -> None:
