@@ -1,7 +1,9 @@
 """Rendering of forms as Discord modals, and parsing of submitted values."""
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import partial
+from textwrap import wrap
 from typing import Any, Final
 
 import discord
@@ -28,7 +30,7 @@ from bot.contracts.form_fields import FieldType, FormField
 from bot.contracts.interactions import Form, UserLocale
 from bot.dates.timezones import to_local_date
 from bot.engine.suggestions import SUGGESTED_DATES
-from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
+from bot.i18n import LazyText, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.rendering.formatter import format_short_date, format_text
 from bot.rendering.role_labels import capitalize_first
 from bot.rendering.truncation import format_one_line, truncate_text
@@ -66,7 +68,8 @@ def render_modal(form: Form, command_mentions: CommandMentions = NO_COMMAND_MENT
     if text:
         discord_modal.add_item(ui.TextDisplay(text))
     for field, label in zip(visible_fields, labels, strict=True):
-        discord_modal.add_item(_render_field(field, label, notices.get(field.name), form.locale))
+        shown = replace(field, preface=None) if has_intro else field
+        discord_modal.add_item(_render_field(shown, label, notices.get(field.name), form.locale))
     discord_modal.stop()  # Otherwise discord.py would keep the modal in memory and wait for its submission.
     return discord_modal
 
@@ -87,6 +90,7 @@ def _format_intro(
         if field not in visible_fields and field.value
     ]
     lines += map(format_markdown, _list_intro_errors(form, visible_fields))
+    lines += (format_markdown(field.preface) for field in visible_fields if field.preface)
     if form.typed_text:
         lines.append(format_text(Text("You wrote: “{text}”", text=form.typed_text), form.locale, markup))
     lines += (format_markdown(text) for text in (form.note, form.public_notice) if text is not None)
@@ -156,6 +160,11 @@ def _render_field(field: FormField, label: str, notice: LazyText | None, locale:
     component = _render_input(field, locale)
     if notice and isinstance(component, ui.TextInput):
         component.placeholder = format_short(hint)
+    elif field.preface and hint is field.preface and isinstance(component, ui.TextInput):
+        # No component is left for it, so what the description has no room for continues inside the empty input.
+        first, *others = wrap(_format_line(hint, locale), MAX_FIELD_DESCRIPTION_LENGTH)
+        hint = verbatim_text(first)
+        component.placeholder = truncate_text(" ".join(others), MAX_FIELD_DESCRIPTION_LENGTH) or None
     elif isinstance(component, ui.UserSelect) and component.max_values > 1:
         component.placeholder = format_short(_PICKER_LIMIT_HINT)
     return ui.Label(text=label, description=format_short(field.error or notice or hint), component=component)

@@ -35,9 +35,9 @@ def list_page_paths(values: Mapping[str, Iterable[str]]) -> list[str]:
 
 async def sign_in_as(site: Site, name: str) -> WebClient:
     """Link a web account to a chat user, and return a client with its session. "" gives an anonymous client."""
-    client, world = site.make_client(), site.world
     if not name:
-        return client
+        return site.make_client()
+    world = site.world
     chat_account, web_account = make_console_account(name), AccountRef.from_email_account_key(name)
 
     def link_accounts(tx: UnitOfWork) -> None:
@@ -45,8 +45,14 @@ async def sign_in_as(site: Site, name: str) -> WebClient:
         people.add_account(tx, person_id, web_account)
         linking.set_preferred_account(tx, person_id, chat_account)
 
-    store = world.app.store
-    await store.write(link_accounts)
+    await world.app.store.write(link_accounts)
+    return sign_in_again(site, name)
+
+
+def sign_in_again(site: Site, name: str) -> WebClient:
+    """Return a client with a new session for somebody whom `sign_in_as` has given a web account."""
+    client, world = site.make_client(), site.world
+    store, web_account = world.app.store, AccountRef.from_email_account_key(name)
     sessions = SessionCookies(site.platform.links, store, DatabaseVault(store, SECRET), world.simulation.clock)
     headers = sessions.make_sign_in_headers(SessionClaims(web_account.user, is_verified_sign_in=True))
     client.http.cookie_jar.update_cookies(SimpleCookie(headers["Set-Cookie"]), URL(site.url))
