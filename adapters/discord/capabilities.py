@@ -7,6 +7,7 @@ from bot.i18n import Bold, Code, Text
 
 CAPABILITIES: Final = PlatformCapabilities(
     has_fixed_forms=True,
+    has_previews=True,
     has_short_replies=True,
     has_message_links=True,
     has_scheduled_events=True,

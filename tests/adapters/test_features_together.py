@@ -40,7 +40,7 @@ async def test_slack_elects_by_seats_and_removes_a_delegate_during_a_holiday_vot
     ana, ben = await create_slack_group(slack)
     ada = add_slack_user(slack.slack, slack.deliver, "ada")
     await ada.run_command("member join")
-    for line in (*SETUP, ELECTION):
+    for line in (*SETUP, f"{ELECTION} confirmed:yes"):
         await ana.run_command(line)
     await ben.run_command("election nominate P-1")
     await slack.advance(days=7, hours=3, minutes=1)
@@ -72,7 +72,7 @@ async def test_discord_elects_by_seats_and_shuts_a_delegate_out_during_a_holiday
     await MemberSync(discord.app.engine, discord.clock, DiscordMemberSource(discord.gateway.client, 0)).start()
     ada = discord.add_user("ada")
     await ada.run_line("member join government")
-    for line in (*SETUP, ELECTION):
+    for line in (*SETUP, f"{ELECTION} confirmed:yes"):
         await ana.run_line(line)
     await ben.run_line("election nominate P-1")
     await discord.advance(days=7, hours=3, minutes=1)

@@ -17,6 +17,13 @@ from tests.test_journeys import create_discord_group, create_slack_group, discor
 __all__ = ["discord", "slack"]
 
 CHAIR = 'election open "Chair?" coordinator office:Chair until:2030-12-31 closes:"in 1 hour"'
+FOUNDING = ("group create Forum stakeholders:none zone:UTC", "group modules on:elections")
+PREVIEWED = (
+    "role of coordinator",
+    "These coordinators stay: Ana.",
+    "3 members can vote today.",
+    "Nothing has been posted",
+)
 FORM_VALUES = (
     {"question": "Chair?", "office": "Chair", "role": "coordinator"},
     {"question": "Vice-chairs?", "office": "Vice-chair", "role": "facilitator", "seats": "2"},
@@ -73,6 +80,55 @@ async def test_discord_elects_a_chair_and_two_vice_chairs(discord: Simulation) -
     for office, role in (("vice-chair", "role of facilitator"), ("Treasurer", "role of member")):
         form = await ana.run_line(f"election open office:{office}")
         assert role in (await ana.submit_modal(form, question="Next?", until="31 December 2032")).text
+
+
+@pytest.mark.threads
+async def test_slack_previews_a_typed_election_for_last_weeks_roster(slack: SlackRig) -> None:
+    ana = add_slack_user(slack.slack, slack.deliver, "ana")
+    ben, chi = voters = [add_slack_user(slack.slack, slack.deliver, name) for name in ("ben", "chi")]
+    for line in FOUNDING:
+        await ana.run_command(line)
+    await slack.advance(days=20)
+    await ana.run_command(f"member add <@{ben.id}> <@{chi.id}>")
+    await slack.advance(days=7)
+
+    preview = await ana.run_command(CHAIR)
+    assert [sentence for sentence in PREVIEWED if sentence not in preview.block_text] == []
+    assert "Chair?" in str(await ana.click_for_modal("Edit", preview))
+    assert "Chair?" not in (await ben.run_command("poll list")).block_text
+    for _ in range(2):
+        assert "Election opened." in (await ana.click_button("Call for nominations", preview)).block_text
+    await ben.run_command("election nominate P-1")
+    await slack.advance(minutes=61)
+    for voter in voters:
+        await voter.click_button("Yes", slack.get_message("Should Ben be elected as Chair"))
+    await slack.advance(minutes=61)
+
+    assert "(Chair until" in (await ben.run_command("member list")).block_text
+
+
+@pytest.mark.threads
+async def test_discord_previews_a_typed_election_for_last_weeks_roster(discord: Simulation) -> None:
+    ana = discord.add_user("ana", can_manage_channels=True)
+    ben, chi = voters = [discord.add_user(name) for name in ("ben", "chi")]
+    for line in FOUNDING:
+        await ana.run_line(line)
+    await discord.advance(days=20)
+    await ana.run_line(f"member add <@{ben.actor.id}> <@{chi.actor.id}>")
+    await discord.advance(days=7)
+
+    preview = await ana.run_line(CHAIR)
+    assert [sentence for sentence in PREVIEWED if sentence not in preview.text] == []
+    assert "Chair?" in str((await ana.click("Edit", preview.data)).data)
+    assert "Chair?" not in (await ben.run_line("poll list")).text
+    assert "Election opened." in (await ana.click("Call for nominations", preview.data)).text
+    await ben.run_line("election nominate P-1")
+    await discord.advance(minutes=61)
+    for voter in voters:
+        await voter.run_line("vote P-2 yes")
+    await discord.advance(minutes=61)
+
+    assert "(Chair until" in (await ben.run_line("member list")).text
 
 
 async def test_nominee_accepts_on_the_page_and_titles_reach_pages_api_and_csv(site: Site) -> None:

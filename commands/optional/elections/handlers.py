@@ -37,8 +37,10 @@ router = CommandRouter(Poll)
     find_copied_private_id=find_repeated_private_id,
 )
 def open_election(ctx: Context, command: OpenElection) -> Reply:
-    """Call for nominations, and name those whom the call will miss."""
+    """Call for nominations, and name those whom the call will miss. A line that is typed in a chat is previewed."""
     plan = new_election.plan_election(ctx, command)
+    if ctx.is_typed_command and ctx.tx.capabilities.get(ctx.request.channel).has_previews and not command.confirmed:
+        return previews.ask_before_posting(ctx, command, plan)
     poll, invited = new_election.open_election(ctx, plan)
     if len(invited) > estimates.MAX_RECIPIENTS:  # Looking for those who are not reached would hold up other commands.
         estimate = estimates.DeliveryEstimate(ctx.now, len(invited))

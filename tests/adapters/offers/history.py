@@ -63,7 +63,7 @@ STAGES = (
     """
     ana: action done A-2
     ana: action cancel A-3
-    ana: election open "Who pours?" facilitator until:2027-12-31
+    ana: election open "Who pours?" facilitator until:2027-12-31 confirmed:yes
     ben: election nominate
     ana: ask "Which tea should we try?"
     ana: poll "Was the tea good?" every:monday

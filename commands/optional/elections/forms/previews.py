@@ -4,12 +4,18 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
 
+from bot.blocks import ButtonRow, ButtonStyle, Footnote, Heading
 from bot.contracts.form_previews import FormPreview, NoticeKind, PlannedNotice, format_notice_time
+from bot.contracts.interactions import Reply
 from bot.domain.charters import ELECTION_POLL_KIND
 from bot.domain.members import Role
 from bot.domain.polls.poll_rules import TallyMethod
-from bot.errors import CommandError
-from bot.i18n import LazyText, Plural, ShortDateTime, Text
+from bot.errors import CommandError, ErrorCode
+from bot.framework import drafts
+from bot.framework.buttons import make_cancel_button, make_continue_button, make_edit_draft_button
+from bot.framework.payloads import ENTITY_KEY_PREFIX
+from bot.framework.signature import GROUP_PARAM, get_signature
+from bot.i18n import LazyText, Plural, ShortDateTime, Text, verbatim_text
 from bot.rendering.phrases import join_sentences
 from bot.rendering.role_labels import format_role
 from commands.common.context import Context
@@ -19,6 +25,7 @@ from commands.optional.elections.services import new_election
 from commands.optional.elections.services.new_election import ElectionPlan
 from commands.polls.forms.previews import make_preview_details
 from commands.polls.selectors.quorum import compute_office_vote_roll_sizes
+from commands.polls.views.elections import format_office_to_fill
 from commands.polls.views.public_calls import render_consultation_card
 from storage.charters import charters
 from storage.groups import groups
@@ -51,6 +58,30 @@ def make_election_preview(ctx: Context, command: OpenElection, *, has_term: bool
         plan = new_election.plan_election(ctx, command)
     except CommandError as error:
         return FormPreview(problem=error.text)
+    return _preview_plan(ctx, command, plan, has_term=has_term)
+
+
+def ask_before_posting(ctx: Context, command: OpenElection, plan: ElectionPlan) -> Reply:
+    """Show what a typed election would do, with the buttons that post or edit it. Its line waits in a draft."""
+    preview = _preview_plan(ctx, command, plan, has_term=True)
+    call = plan.call.poll
+    arguments = {**ctx.raw_arguments, GROUP_PARAM: f"{ENTITY_KEY_PREFIX}{ctx.group.id}"}
+    key = drafts.save_draft(ctx, get_signature(OpenElection), arguments)
+    post = make_continue_button(Text("Call for nominations"), key, style=ButtonStyle.PRIMARY)
+    reply = Reply.from_parts(
+        Heading(verbatim_text(call.question)),
+        join_sentences(
+            Text("Nominations close {closes}.", closes=ShortDateTime(call.closes_at)),
+            format_office_to_fill(call, plan.election),
+        ),
+        join_sentences(preview.warning, preview.summary),
+        Footnote(Text("This is a preview. Nothing has been posted yet.")),
+        ButtonRow((post, make_edit_draft_button(Text("Edit"), key), make_cancel_button(Text("Cancel")))),
+    )
+    return Reply(reply.blocks, ErrorCode.INCOMPLETE)
+
+
+def _preview_plan(ctx: Context, command: OpenElection, plan: ElectionPlan, *, has_term: bool) -> FormPreview:
     election = plan.election
     rules = charters.get_current(ctx.tx, ctx.group.id).rules
     policy = rules.get_policy(rules.get_kind_or_default(ELECTION_POLL_KIND))
