@@ -8,6 +8,7 @@ of an editor from 1 January, Ada prefers Cy and Ana prefers Ben. In P-4, of the 
 from datetime import UTC, datetime
 
 import pytest
+import sqlalchemy as sa
 
 from storage.db.database import Database
 from storage.services.migrate import migrate_database
@@ -47,3 +48,27 @@ async def test_delegates_replace_saved_ballots_and_the_winner_takes_office(empty
         assert "ben (Editor" in members
         assert "dan (Editor" not in members
         await assert_verified(world)
+
+
+@pytest.mark.postgres
+async def test_a_saved_vote_that_replaced_another_cannot_be_withdrawn(empty_database_url: str) -> None:
+    database = Database(empty_database_url)
+    load_saved_database(database, DATA_DIR / "0.8.0/forum")
+    with database.engine.begin() as connection:  # This is what 0.8.0 would have stored had Ada replaced Ben's votes.
+        (ada_id,) = connection.scalars(
+            sa.text(
+                "SELECT membership_id FROM ballot WHERE poll_id = 4 AND membership_id IN"
+                " (SELECT membership_id FROM roll_entry WHERE poll_id = 4 AND affiliation = 'Benco')"
+            )
+        )
+        connection.execute(
+            sa.text("UPDATE roll_entry SET replacement_key = 'k' WHERE seat = 2 AND membership_id != :ada"),
+            {"ada": ada_id},
+        )
+    migrate_database(database, SAVED_AT)
+    async with open_site(empty_database_url, start=SAVED_AT, CONVENOR_SECRET_KEY=SECRET_KEY) as site:
+        ada, ana = site.world.get_actors("ada", "ana")
+
+        for poll in ("P-3", "P-4"):
+            assert "cannot come back" in (await ada.send(f"/vote {poll} withdraw", expect="refusal")).text
+            await ana.send(f"/vote {poll} withdraw")
