@@ -1,5 +1,6 @@
 """Scheduled work for member sync."""
 
+from bot.dates.units import DAY
 from bot.framework.events import MemberLeft
 from commands.common.context import Context
 from commands.common.offices import office_announcements, office_changes, office_holders
@@ -9,12 +10,14 @@ from storage.audit_kinds import SyncAudit
 from storage.groups import group_locks
 from storage.members import memberships, sync_state
 from storage.members.memberships import Member
+from storage.polls import office_votes
 
 
 def end_lapsed_membership(ctx: Context, member: Member) -> None:
     """End the membership of somebody who has been deactivated for 30 days, so that others take over their work.
 
-    Being put out of a channel looks like leaving it, so the winner of an election has 30 days from the handover.
+    Being put out of a channel looks like leaving it, so the winner of an election has 30 days from the handover,
+    and a candidate stays one until the result.
     """
     group_locks.lock_group(ctx.tx, member.group_id)
     group_ctx = presence.make_context_for_group(ctx, member.group_id)
@@ -22,6 +25,10 @@ def end_lapsed_membership(ctx: Context, member: Member) -> None:
         due_at = max(ctx.now, election.starts_at or ctx.now) + presence.MAX_DEACTIVATION_PERIOD
         presence.END_LAPSED_MEMBERSHIP_JOB.schedule(ctx.tx, member, due_at)
         return
+    for vote in office_votes.list_pending(ctx.tx, member.group_id):
+        if member.participant_number in vote.affected_participant_numbers:
+            presence.END_LAPSED_MEMBERSHIP_JOB.schedule(ctx.tx, member, max(ctx.now, vote.poll.closes_at) + DAY)
+            return
     # They did not choose to leave, so they keep their vote in a poll that is still open.
     memberships.get_membership_row(ctx.tx, member.id).has_lost_channel = not member.has_lost_platform_role
     office_changes.end_membership(

@@ -64,7 +64,7 @@ def get_election(ctx: Context, command: ShowPoll) -> schemas.Election:
                 organisation=ctx.localize_optional(candidate.organization),
                 term_number=candidate.term_number,
                 statement=(ctx.localize_optional(candidate.visible_statement)) if is_member else None,
-                is_elected=candidate.status == CandidateStatus.ELECTED,
+                is_elected=candidate.status == CandidateStatus.ELECTED and not election.annulling_poll_id,
                 is_waiting=candidate.is_waiting,
                 has_withdrawn=candidate.status == CandidateStatus.WITHDRAWN or not (candidate.role or candidate.rank),
             )

@@ -66,7 +66,7 @@ class PollOutcome:
     ruling: Quote | None = None
     """The words of the person who set it aside on appeal."""
     has_lapsed: bool = False
-    """Whether its decision was superseded or set aside, so that it takes no new action item."""
+    """Whether its decision was superseded, set aside or annulled, so that it takes no new action item."""
     is_about_meeting: bool = False
     """Whether a meeting has taken the place of a time poll's own event."""
 

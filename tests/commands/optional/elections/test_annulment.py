@@ -5,7 +5,7 @@ import pytest
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World
 from tests.support.scenarios.elections import advance_elections
-from tests.support.scenarios.offices import cast_ballots, list_holders, read_refusal, read_reply
+from tests.support.scenarios.offices import cast_ballots, list_holders, list_roll, read_refusal, read_reply
 from tests.support.scenarios.poll_group import list_audit_facts
 
 pytestmark = pytest.mark.all_modules
@@ -52,6 +52,55 @@ async def test_ballot_names_the_election_and_the_result_announces_and_logs_it(
     await gus.send("/member role @fay coordinator")
     assert "only become a coordinator through a vote" in await read_refusal(gus, "/member role @ana coordinator")
     await assert_verified(world)
+
+
+async def test_no_view_says_that_an_annulled_election_stands(world: World, steering_group: list[Actor]) -> None:
+    _, _, chi, *_, gus = steering_group
+    await pack_and_elect_ben(world)
+    await chi.send("/member recall @ana by:@gus")
+
+    assert "A recall has annulled this election. Previous outcome: Elected: ben." in await pass_recall(world, "P-4")
+    for line in ("/poll show P-3", "/poll list closed", "/decision show D-2"):
+        text = await read_reply(gus, line)
+        assert "Annulled" in text
+        assert "Elected" not in text.replace("Previous outcome: Elected", "")
+        assert "Add action item" not in text
+    assert await list_audit_facts(world, "decision.superseded") == [{"by": "D-3"}]
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("days", [0, 13])
+async def test_dismissed_friends_cannot_reverse_the_recall(
+    world: World, steering_group: list[Actor], days: int
+) -> None:
+    """The packed roster is the one of 14 days earlier for as long as it lasted."""
+    ana, _, chi, *_, gus = steering_group
+    await pack_and_elect_ben(world)
+    await chi.send("/member recall @ana by:@gus")
+    await pass_recall(world, "P-4")
+    await advance_elections(world, days=days, hours=1)
+    await gus.send('/member remove @pat @pia "Packed" confirmed:yes')
+    await gus.send("/member add @chi @dan @eve")
+    await advance_elections(world, days=13)
+
+    await read_refusal(world.get_actor("pat"), "/member recall @gus by:@ana")
+    await ana.send("/member recall @gus")
+    await chi.send("/charter propose consent")
+    for poll in ("P-5", "P-6"):
+        assert await list_roll(world, poll) == {member.name for member in steering_group}
+
+
+async def test_a_successor_cannot_purge_his_own_critics(world: World, steering_group: list[Actor]) -> None:
+    ana, _, chi, *_, gus = steering_group
+    await chi.send("/member recall @ana by:@gus")
+    await pass_recall(world, "P-2")
+    await gus.send("/member add @zoe")
+    await advance_elections(world, days=15)
+    await gus.send('/member remove @chi @zoe "Critics" confirmed:yes')
+    await gus.send("/member add @pat")
+
+    await ana.send("/member recall @gus")
+    assert await list_roll(world, "P-3") == {"zoe", *(member.name for member in steering_group)}
 
 
 async def test_a_term_that_has_already_expired_shelters_no_winner(world: World, steering_group: list[Actor]) -> None:

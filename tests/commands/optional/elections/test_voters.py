@@ -90,6 +90,24 @@ async def test_kicking_a_rival_and_his_voters_wins_no_election(world: World, ste
     assert (await advance_elections(world, days=8)).get_poll_outcome().startswith("Elected: ben")
 
 
+async def test_a_kick_on_the_first_day_of_nominations_takes_no_vote(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, chi, *_ = steering_group
+    await ana.send('/election open "Who?" until:2028-12-31')
+    await ben.send("/election nominate P-2")
+    await chi.leave_workspace()
+    await advance_elections(world, days=15)
+    assert await list_roll(world, "P-3") == EVERYBODY
+
+
+async def test_a_kicked_candidates_membership_does_not_lapse(world: World, steering_group: list[Actor]) -> None:
+    ana, ben, *_ = steering_group
+    await ana.send('/election open "Who?" until:2028-12-31 closes:"in 31 days"')
+    await ben.send("/election nominate P-2")
+    await ben.leave_workspace()
+    await world.advance(days=32)
+    assert "Should ben be elected" in await read_reply(ana, "/poll show P-3")
+
+
 async def test_kicked_members_vote_in_a_young_groups_recall(world: World) -> None:
     ana, ben, chi, dan = world.get_actors("ana", "ben", "chi", "dan")
     await ana.send('/group create "Steering" stakeholders:none')
@@ -118,6 +136,40 @@ async def test_founder_and_her_colleague_cannot_recall_the_first_chair(world: Wo
     await tia.send("/vote P-3 yes")
     await advance_elections(world, days=15)
     assert await list_holders(world) == {"sam", "bea"}
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("line", ["/member recall @bea", "/member recall @sam", "/charter propose consent"])
+async def test_two_founders_cannot_undo_the_election_that_they_called(world: World, line: str) -> None:
+    sam, tia, bea, cal, dov = world.get_actors("sam", "tia", "bea", "cal", "dov")
+    await sam.send('/group create "Forum" stakeholders:none')
+    await sam.send("/member add @tia")
+    await advance_elections(world, days=20)
+    await sam.send("/member add @bea @cal @dov")
+    await sam.send('/election open "Chair?" until:2028-12-31 closes:"in 1 hour"')
+    await bea.send("/election nominate P-1")
+    await advance_elections(world, minutes=1)
+    await world.get_actor("pat").send("/join")
+    await advance_elections(world, hours=1)
+    await cast_ballots("P-2", "yes", bea, cal, dov)
+    await advance_elections(world, days=1)
+
+    await tia.send(line)
+    assert await list_roll(world, "P-3") == {"sam", "tia", "bea", "cal", "dov"}
+
+
+async def test_a_vote_keeps_the_rules_under_which_its_election_was_called(
+    world: World, steering_group: list[Actor]
+) -> None:
+    ana, ben, *_ = steering_group
+    await open_nominations(ana, ben, options='opens:"in 20 days"')
+    await ana.send('/charter propose majority overrides:"threshold=9/10"')
+    await cast_ballots("P-3", "yes", *steering_group)
+    await advance_elections(world, days=21)
+    assert "9/10" in await read_reply(ana, "/charter")
+    await cast_ballots("P-4", "yes", *steering_group[:4])
+    await cast_ballots("P-4", "no", *steering_group[4:])
+    assert (await advance_elections(world, days=8)).get_poll_outcome().startswith("Elected: ben")
 
 
 async def test_large_roster_brings_a_warning_about_the_earlier_voters(steering_group: list[Actor]) -> None:
