@@ -30,7 +30,7 @@ async def test_delegates_replace_saved_ballots_and_the_winner_takes_office(empty
         ana, ben, cy = world.get_actors("ana", "ben", "cy")
 
         for line in ('/vote P-3 "ben > cy"', "/vote P-4 yes"):
-            assert "This replaces" in (await ben.send(line)).text
+            assert "This replaces" in (await ben.send_and_confirm(line)).text
         await cy.send('/vote P-3 "cy > ben"')
         await cy.send("/vote P-4 no")
         await ana.send('/meeting edit M-1 "23 december 15:00"')
