@@ -163,10 +163,10 @@ async def test_a_vote_keeps_the_rules_under_which_its_election_was_called(
 ) -> None:
     ana, ben, *_ = steering_group
     await open_nominations(ana, ben, options='opens:"in 20 days"')
-    await ana.send('/charter propose majority overrides:"threshold=9/10"')
+    await ana.send('/charter propose majority overrides:"threshold=90%"')
     await cast_ballots("P-3", "yes", *steering_group)
     await advance_elections(world, days=21)
-    assert "9/10" in await read_reply(ana, "/charter")
+    assert "90%" in await read_reply(ana, "/charter")
     await cast_ballots("P-4", "yes", *steering_group[:4])
     await cast_ballots("P-4", "no", *steering_group[4:])
     assert (await advance_elections(world, days=8)).get_poll_outcome().startswith("Elected: ben")
