@@ -35,6 +35,8 @@ pytestmark = pytest.mark.parametrize(
 )
 MAY_DIFFER = re.compile(r"label|explanation|summary|privacy_|[._]actions\.|M-3\.minutes|M-2\.minutes\.text")
 """The API's fields that have wording or offered commands, the empty draft of some minutes, and another as text."""
+NEW_AGENDAS = re.compile(r"M-[13]\.agenda\.length|M-4\.agenda\.[1-5]\.")
+"""Held meetings now give their agendas. In that of M-4, an overdue task has joined "Open tasks", after the polls."""
 FOLLOWING_WEEK = """
 ben: /objection respond O-2 "Small boats are exempt." changes
 eve: /objection withdraw O-2
@@ -119,7 +121,7 @@ async def list_changes(site: Site, saved: dict[str, Any]) -> list[str]:
         changes += [
             f"{field}: {value!r} -> {now.get(field, 'missing')!r}"
             for field, value in iter_values(before, path)
-            if now.get(field, ...) != value and not MAY_DIFFER.search(field)
+            if now.get(field, ...) != value and not (MAY_DIFFER.search(field) or NEW_AGENDAS.search(field))
         ]
     return changes
 
@@ -147,6 +149,9 @@ async def test_upgrade_changes_nothing_that_was_read_or_sent(upgraded: ReplyMail
     assert not (await site.world.advance(seconds=0)).posts
     assert not site.mail_server.take_emails()
     assert await list_changes(site, saved) == []
+    planned = await read_api(site.world, ApiClient(browser, saved["api_token"]), "meetings/M-4")
+    first, _, *polls, last = (item["title"] for item in saved["api"]["meetings/M-4"]["agenda"])
+    assert [item["title"] for item in planned["agenda"]] == [first, *polls, "Open tasks", last]
     minutes_hash = hash_entry(saved["api"]["meetings/M-1"]["minutes"]["text"])
     assert await list_audit_facts(site.world, "meeting.minutes_approved") == [{"sha256": minutes_hash}]
     older = parse_audit_file(saved["log"])
