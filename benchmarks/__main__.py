@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from benchmarks import (
+    cards,
     clicks,
     closing,
     deadlines,
@@ -30,6 +31,7 @@ from bot.app.process import tune_garbage_collector
 
 BENCHES = {
     "week": week.run_benchmark,
+    "cards": cards.run_benchmark,
     "clicks": clicks.run_benchmark,
     "slack": slack.run_benchmark,
     "discord": discord.run_benchmark,

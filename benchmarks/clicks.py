@@ -40,18 +40,11 @@ async def _measure_clicks(folder: Path) -> tuple[int, float]:
         async with run_checked_instance(folder, slack.settings) as bot:
             # One member does not vote, so that the poll stays open.
             voters = await create_voters(slack, bot.url, CHANNEL, VOTERS + 1)
-            await _wait_for_last_call(slack)
+            await slack.wait_for_last_call(QUIET_SECONDS)
         async with run_checked_instance(folder, slack.settings) as bot:
-            await _wait_for_last_call(slack)
+            await slack.wait_for_last_call(QUIET_SECONDS)
             slack.call_seconds = CALL_SECONDS
             slack.call_count = 0
             latencies = await asyncio.gather(*map(vote, range(VOTERS)))
-            await _wait_for_last_call(slack)
+            await slack.wait_for_last_call(QUIET_SECONDS)
     return slack.call_count, median(latencies)
-
-
-async def _wait_for_last_call(slack: SlackLoad) -> None:
-    counted = None
-    while counted != slack.call_count:
-        counted = slack.call_count
-        await asyncio.sleep(QUIET_SECONDS)

@@ -4,18 +4,37 @@ import asyncio
 import json
 import re
 import time
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from itertools import count
-from typing import Self
+from typing import Any, Self
 from urllib.parse import urlencode
 
 from aiohttp import ClientSession, TCPConnector, web
 
 from benchmarks.slack_floor import SECRET
+from bot.frozen import frozen
 from tests.adapters.slack.users import make_signature_headers
 
 VOTE_RECEIPT = "You voted|has been changed"
 """The pattern of the reply to a vote that was stored."""
+MESSAGE_TIMEOUT_SECONDS = 60
+
+
+@frozen
+class PostedMessage:
+    """A message as the bot has posted or edited it."""
+
+    ts: str
+    """Slack's id of the message."""
+    text: str
+    """Its blocks, as JSON."""
+    buttons: Mapping[str, str]
+    """The values of its buttons, by label."""
+    arrived_at: float
+    """When Slack got it, on the clock of `time.perf_counter`."""
+
+    def is_changed_by(self, other: PostedMessage) -> bool:
+        return other.ts == self.ts and other.text != self.text
 
 
 class SlackLoad:
@@ -29,6 +48,7 @@ class SlackLoad:
         """The values of the posted buttons, by label."""
         self._numbers = count(1)
         self._replies: dict[str, asyncio.Future[str]] = {}
+        self._expected: dict[asyncio.Future[PostedMessage], Callable[[PostedMessage], bool]] = {}
 
     async def __aenter__(self) -> Self:
         app = web.Application()
@@ -103,6 +123,20 @@ class SlackLoad:
         assert re.search(expect, text), text
         return latency
 
+    def expect_message(self, matches: Callable[[PostedMessage], bool]) -> Awaitable[PostedMessage]:
+        """Begin to watch for a post or an edit. Awaiting the result gives the first one that matches."""
+        arrival: asyncio.Future[PostedMessage] = asyncio.get_running_loop().create_future()
+        self._expected[arrival] = matches
+        arrival.add_done_callback(self._expected.pop)
+        return asyncio.wait_for(arrival, MESSAGE_TIMEOUT_SECONDS)
+
+    async def wait_for_last_call(self, quiet_seconds: float) -> None:
+        """Wait until the bot has made no call for some time."""
+        counted = None
+        while counted != self.call_count:
+            counted = self.call_count
+            await asyncio.sleep(quiet_seconds)
+
     async def _send_form(self, bot_url: str, fields: Mapping[str, str]) -> str:
         body = urlencode(fields).encode()
         headers = {
@@ -115,12 +149,13 @@ class SlackLoad:
 
     async def _handle_api_call(self, request: web.Request) -> web.Response:
         self.call_count += 1
+        arrived_at = time.perf_counter() + self.call_seconds / 2  # The other half is the response's way back.
         await asyncio.sleep(self.call_seconds)
         as_json = request.content_type == "application/json"
         params = {**request.query, **(await request.json() if as_json else await request.post())}
-        for block in params.get("blocks", ()):
-            buttons = (element for element in block.get("elements", ()) if "value" in element)
-            self.button_values |= {button["text"]["text"]: button["value"] for button in buttons}
+        ts = params.get("ts", f"{next(self._numbers)}.0")
+        if blocks := params.get("blocks"):
+            self._receive_message(ts, blocks, arrived_at)
         if request.match_info["method"] == "views.update":  # A slow reply fills the modal that was opened for it.
             self._receive_reply(params["view_id"], json.dumps(params["view"]))
         user = params.get("user", "")
@@ -133,7 +168,7 @@ class SlackLoad:
                 "user": {"id": user, "team_id": "T1", "name": user, "profile": {"display_name": user.lower()}},
                 "channel": params.get("channel"),
                 "view": {"id": params.get("trigger_id")},
-                "ts": params.get("ts", f"{next(self._numbers)}.0"),
+                "ts": ts,
             }
         )
 
@@ -142,6 +177,15 @@ class SlackLoad:
         await asyncio.sleep(self.call_seconds)
         self._receive_reply(request.match_info["trigger"], await request.text())
         return web.Response(text="ok")
+
+    def _receive_message(self, ts: str, blocks: Sequence[Mapping[str, Any]], arrived_at: float) -> None:
+        elements = (element for block in blocks for element in block.get("elements", ()))
+        buttons = {element["text"]["text"]: element["value"] for element in elements if "value" in element}
+        self.button_values |= buttons
+        for arrival, matches in self._expected.items():
+            message = PostedMessage(ts, json.dumps(blocks), buttons, arrived_at)
+            if not arrival.done() and matches(message):
+                arrival.set_result(message)
 
     def _receive_reply(self, trigger: str, text: str) -> None:
         if (reply := self._replies.get(trigger)) and not reply.done():
@@ -164,11 +208,17 @@ class Voter:
         await self.run_command(bot_url, f"vote P-1 {('yes', 'no')[next(self._votes) % 2]}", expect=VOTE_RECEIPT)
 
 
-async def create_voters(slack: SlackLoad, bot_url: str, channel: str, size: int) -> list[Voter]:
-    """Create a group of `size` members with an open poll."""
+async def create_members(slack: SlackLoad, bot_url: str, channel: str, size: int) -> list[Voter]:
+    """Create a group of `size` members, the first of whom coordinates it."""
     voters = [Voter(slack, f"U{channel}X{number}", channel) for number in range(size)]
     await voters[0].run_command(bot_url, f"group create {channel}", expect="is ready")
     for voter in voters:
         await voter.run_command(bot_url, "member join government", expect="Welcome")
+    return voters
+
+
+async def create_voters(slack: SlackLoad, bot_url: str, channel: str, size: int) -> list[Voter]:
+    """Create a group of `size` members with an open poll."""
+    voters = await create_members(slack, bot_url, channel, size)
     await voters[0].run_command(bot_url, 'poll open "Adopt the draft?"', expect="(?i)posted in")
     return voters

@@ -13,8 +13,9 @@ MAX_WRITE_VOTES: Final = 40
 _EXCEPTIONS: Final = {
     "erasure": (r"/privacy erase", 60),
     "audit": (r"GET .*/audit\b.*", MAX_VOTES),
-    "write_up": (r"/minutes write", 50),
+    "write_up": (r"/minutes write.*", 50),
     "action_import": (r"/action import", 60),
+    "workbooks": (r"workbook for .*", 60),
     "group_files": (r"GET /\{group\}\.(json|csv|ics)\b.*", 60),
     "export": (r"convenor export", 2_000),  # 14 seconds, if a vote takes 7 ms.
     "whole_history": (r"GET .*/record\.json.*|/audit verify|/privacy export|convenor .*", None),

@@ -29,6 +29,9 @@ ATTENDANCE: Final = 0.5
 _STAKEHOLDERS: Final = ("government", "private sector", "civil society", "technical community")
 _REGIONS: Final = ("Africa", "Asia", "Europe", "Latin America", "North America")
 _TEXT: Final = "A registrar answers a request for a transfer within five days, and gives its reasons. " * 6
+NOTES_WORD: Final = "rapporteur"
+"""A word that is in the notes of every meeting, and nowhere else."""
+_NOTES: Final = f"{_TEXT}The {NOTES_WORD} will draft an answer."
 _CITIES: Final = ("Accra", "Lima", "Hanoi", "Riga")
 
 
@@ -85,6 +88,7 @@ class GroupLife:
         await self._send(CREATOR, '/digest schedule "every monday 10:00"')
         await self._send(CREATOR, '/remind group "Send your report" "every friday"')
         await self._send(CREATOR, '/meet "every monday 14:00" "Weekly call"')
+        await self._send(CREATOR, '/agenda add M-1 "News from the regions | Liaisons" standing:yes')
         monday = self.now.date() + timedelta(days=7 - self.now.weekday())
         await self._simulation.advance_time(datetime.combine(monday, time(), self.now.tzinfo) - self.now)
 
@@ -142,7 +146,7 @@ class GroupLife:
         present = " | ".join(f"@{name}" for name in self._names[: max(3, round(len(self._names) * ATTENDANCE) - 1)])
         await self._send(
             CREATOR,
-            f'/minutes write {meeting} who:"{present}" decisions:"Publish the report" notes:"{_TEXT}" confirmed:yes',
+            f'/minutes write {meeting} who:"{present}" decisions:"Publish the report" notes:"{_NOTES}" confirmed:yes',
         )
         await self._wait(days=3)
         for item, name in items:

@@ -1,16 +1,18 @@
 """Time every operation in a copy of each seeded group.
 
-To time some operations in one group: `python -m benchmarks.width.run large "^GET .*/polls"`. The patterns
-"changes" and "jobs" select the chat commands that write, and the jobs of the following days.
+To time some operations in one group: `python -m benchmarks.width.run large "^GET .*/polls"`. The pattern
+"changes" selects the chat commands that write, and "jobs" the jobs of the following days. "workbooks" selects the
+uploads, and "seats" what is timed again once organisations have the votes.
 """
 
 import asyncio
 import logging
 import re
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from statistics import mean
 from typing import Final
@@ -19,7 +21,7 @@ from benchmarks.baseline import measure_vote
 from benchmarks.errors import forbid_logged_errors
 from benchmarks.group_builder import CREATOR, temporary_folder
 from benchmarks.measure import Measurement
-from benchmarks.width import aims, chat, programs, web
+from benchmarks.width import aims, chat, programs, seats, uploads, web
 from benchmarks.width.costs import Cost, RefusedError, measure_read
 from benchmarks.width.group_life import SLUG
 from benchmarks.width.samples import read_samples
@@ -69,24 +71,46 @@ async def _measure_site(
     """Add to `costs` and `refusals`, and return the time at the end."""
     async with open_site(f"sqlite:///{path}", start=now) as site:
         await _add_rare_work(site)
-        samples = read_samples(path, now)
-        for read in (*await web.list_web_reads(site, samples), *chat.list_chat_reads(site.world, samples)):
-            try:
-                if is_chosen(read.operation) and (cost := await measure_read(read)):
-                    costs.append(cost)
-            except RefusedError as error:
-                refusals.append(f"{read.operation}: {error}")
+        clients = await web.create_clients(site)
+        costs += await _measure_reads(site, clients, path, is_chosen, refusals)
         await site.run_pending()
+        if is_chosen("workbooks"):
+            costs += await _measure_twice(lambda _: uploads.measure_uploads(site, clients.member))
         if is_chosen("changes"):
-            firsts = [cost async for cost in chat.measure_changes(site.world, size.members, 1)]
-            again = [cost async for cost in chat.measure_changes(site.world, size.members, 2)]
-            costs += [replace(cost, first_seconds=first.seconds) for first, cost in zip(firsts, again, strict=True)]
+            costs += await _measure_twice(partial(chat.measure_changes, site.world, size.members))
         if is_chosen("jobs") or is_chosen("convenor export"):  # An open secret ballot prevents an export.
             costs += [cost async for cost in chat.measure_days(site.world, DAYS)]
+        if is_chosen("seats"):
+            await seats.give_seats_to_organizations(site.world, size.members)
+            costs += await _measure_twice(partial(seats.measure_changes, site.world, size.members))
+            reads = await _measure_reads(site, clients, path, seats.is_affected, refusals)
+            costs += [replace(cost, operation=cost.operation + seats.SUFFIX) for cost in reads]
         if is_chosen("convenor verify"):
             record = await site.make_client().get(f"/{SLUG}/record.json")
             path.with_name(programs.AUDIT_FILE_NAME).write_text(record.text, encoding="utf-8")
         return site.world.now
+
+
+async def _measure_reads(
+    site: Site, clients: web.Clients, path: Path, is_chosen: Callable[[str], bool], refusals: list[str]
+) -> list[Cost]:
+    """Return the costs of the chosen reads, and add to `refusals`."""
+    costs = []
+    samples = read_samples(path, site.world.now)
+    for read in (*await web.list_web_reads(site, clients, samples), *chat.list_chat_reads(site.world, samples)):
+        try:
+            if is_chosen(read.operation) and (cost := await measure_read(read)):
+                costs.append(cost)
+        except RefusedError as error:
+            refusals.append(f"{read.operation}: {error}")
+    return costs
+
+
+async def _measure_twice(play_round: Callable[[int], AsyncIterator[Cost]]) -> list[Cost]:
+    """Return the costs of the second round of some changes, with those of the first as their first use."""
+    firsts = [cost async for cost in play_round(1)]
+    again = [cost async for cost in play_round(2)]
+    return [replace(cost, first_seconds=first.seconds) for first, cost in zip(firsts, again, strict=True)]
 
 
 async def _add_rare_work(site: Site) -> None:

@@ -18,7 +18,7 @@ _LATEST_OF_EACH_SORT: Final = {
     "objection": "SELECT 'O-' || max(number) FROM objection GROUP BY kind, state",
     "action": "SELECT 'A-' || max(number) FROM action_item GROUP BY state",
     "reminder": "SELECT 'N-' || max(number) FROM reminder GROUP BY audience",
-    "meeting": "SELECT 'M-' || max(number) FROM meeting GROUP BY state",
+    "meeting": "SELECT 'M-' || max(number) FROM meeting GROUP BY state, approved_at IS NULL",
     "turn": "SELECT 'T-' || max(number) FROM turn GROUP BY state",
 }
 

@@ -17,20 +17,21 @@ from adapters.common.links.signing import EVENT_URL_PATH, REVERT_EMAIL_URL_PREFI
 from adapters.web.api.operations import list_operations
 from benchmarks.group_builder import CREATOR
 from benchmarks.width.costs import Read, RefusedError
-from benchmarks.width.group_life import GROUP_ID, SLUG
+from benchmarks.width.group_life import GROUP_ID, NOTES_WORD, SLUG
 from benchmarks.width.samples import Samples, list_short_ids
 from bot.framework import hooks
-from tests.support.web.api_client import create_api_client
+from bot.frozen import frozen
+from tests.support.web.api_client import ApiClient, create_api_client
 from tests.support.web.page_crawl import sign_in_as
-from tests.support.web.site import Site
+from tests.support.web.site import Site, WebClient
 
 _PARAMETER: Final = re.compile(r"\{(\w+)(?::(\w+))?\}")
 _QUERY_STRINGS: Final = {
-    "/settings/rules/review": "?preset=consent",
-    "/rules/comparison": "?preset=consent",
-    "/search": "?q=report",
+    "/settings/rules/review": ["?preset=consent"],
+    "/rules/comparison": ["?preset=consent"],
+    "/search": ["?q=report", f"?q={NOTES_WORD}"],
 }
-"""By a part of its path, the filter that a page needs."""
+"""By a part of its path, the filters of which a page needs one."""
 _NOT_TIMED: Final = {
     "/{path:path}",
     "/{group:group}/{path:path}",
@@ -42,11 +43,25 @@ _NOT_TIMED: Final = {
 _ZONES: Final = cycle(sorted(available_timezones()))
 
 
-async def list_web_reads(site: Site, samples: Samples) -> list[Read]:
+@frozen
+class Clients:
+    """The coordinator in her browser and with an API token, and a visitor."""
+
+    member: WebClient
+    api: ApiClient
+    visitor: WebClient
+
+
+async def create_clients(site: Site) -> Clients:
+    """Sign the coordinator in, which can be done only once."""
+    api = await create_api_client(site, site.world.get_actor(CREATOR))
+    return Clients(await sign_in_as(site, CREATOR), api, site.make_client(cookies=False))
+
+
+async def list_web_reads(site: Site, clients: Clients, samples: Samples) -> list[Read]:
     """List two reads for each route that answers GET. A parameter without samples raises a `KeyError`."""
     registry = site.world.app.engine.registry
-    api = await create_api_client(site, site.world.get_actor(CREATOR))
-    member, visitor = (await sign_in_as(site, CREATOR)).http, site.make_client(cookies=False).http
+    api, member, visitor = clients.api, clients.member.http, clients.visitor.http
     routes = [route.path or "" for route in iter_route_contexts(site.http_app.routes) if "GET" in (route.methods or ())]
     operations = list_operations([*registry.queries.values()], [])
     special = await _list_special_addresses(site, samples["poll"])
@@ -94,8 +109,8 @@ def _name_addresses(path: str, special: Sequence[str] | None, samples: Samples) 
             list_short_ids(samples, kind) if _is_letter(kind) else samples[parameter]
             for parameter, kind in _PARAMETER.findall(path)
         ]
-        query = next((query for part, query in _QUERY_STRINGS.items() if part in path), "")
-        special = [_PARAMETER.sub("{}", path).format(*chosen) + query for chosen in product(*values)]
+        queries = next((queries for part, queries in _QUERY_STRINGS.items() if part in path), [""])
+        special = [_PARAMETER.sub("{}", path).format(*chosen) + query for *chosen, query in product(*values, queries)]
     yield f"GET {name}", special
 
 
