@@ -83,6 +83,11 @@ class SavedChange:
         """List the keys of its entities of one kind."""
         return [entity.key for entity in self.entities if entity.kind == kind]
 
+    def list_row_keys(self, model: type[Model], column: str) -> list[int]:
+        """List the values that its rows of a table have in one column of their key, which must be a number."""
+        values = (row.key[column] for row in self.rows if row.table_name == model.__tablename__)
+        return sorted({value for value in values if isinstance(value, int)})
+
     def has_changed(self, model: type[Model], column: str = "", **key: int) -> bool:
         """Return whether it changed a table or, if given, updated one column, in the row with a given key."""
         return any(

@@ -48,6 +48,13 @@ def list_absences(session: Session, membership_id: MembershipId, now: datetime) 
     return [(row.starts_at, row.ends_at) for row in session.exec(query.order_by(col(Absence.starts_at))).all()]
 
 
+def list_person_ids(session: Session, absence_ids: Sequence[int]) -> Sequence[PersonId]:
+    """List the people whose absences have these ids."""
+    if not absence_ids:
+        return []
+    return session.exec(select(Membership.person_id).join(Absence).where(col(Absence.id).in_(absence_ids))).all()
+
+
 def _is_away(now: datetime | sa.BindParameter[datetime]) -> sa.ColumnElement[bool]:
     return (
         (col(Absence.membership_id) == Membership.id) & (col(Absence.starts_at) <= now) & (col(Absence.ends_at) > now)

@@ -129,10 +129,17 @@ async def test_undo_of_an_absence_is_refused_after_losing_one_of_two_groups(worl
         ("ana: reminder cancel N-2", 2),
         ("ana: glossary remove TLD", 1),
         ('ana: agenda add M-1 "Cups"', 1),
+        ("ana: rotation assign T-1 @dan reason:Agreed", 4),
+        ("ana: rotation end R-1", 4),
+        ("ben: meeting rsvp M-3 present", 1),
+        ('ana: meeting rsvp M-3 present who:"@ana, @ben"', 2),
+        ('eve: member away "20 dec"', 1),
     ],
 )
 async def test_undo_plans_only_the_notifications_that_it_changes(world: World, case: str, most: int) -> None:
     await fill(world)
+    for name in ("eve", "finn"):  # They have no turn.
+        await play(world, f"{name}: member join government")
     await play(world, case)
     undo = find_undo_button(world.last_response.blocks)
     await world.advance(minutes=1)

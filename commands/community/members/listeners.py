@@ -1,15 +1,20 @@
-"""Reactions to an added member's first command, a member's leaving, and the end of a recall."""
+"""Reactions to an added member's first command, a member's leaving, the end of a recall, and an Undo."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 from bot.framework.events import FirstCommandUsed, PollEndReason
 from bot.i18n import LazyText
 from commands.common.context import Context
+from commands.common.undoing import Restoration
 from commands.community.members import selectors
 from commands.community.members.commands import DeclineInvitation
 from commands.community.members.services import invitations, recall
 from commands.community.members.views import joining as joining_views
 from commands.polls.domain.events import BindingPollEnded
 from storage.account import notifications
-from storage.members import memberships
+from storage.members import absences, memberships
+from storage.members.absences import Absence
 from storage.polls import office_votes
 
 
@@ -40,3 +45,12 @@ def apply_passed_recall(ctx: Context, event: BindingPollEnded) -> None:
     """Change the office holder if the poll that has ended is a recall, and has passed."""
     if event.poll.purpose == office_votes.RECALL_BINDING_POLL_KIND and event.end_reason is PollEndReason.PASSED:
         recall.apply_recall(ctx, event.poll)
+
+
+@contextmanager
+def around_undo(ctx: Context, restoration: Restoration) -> Iterator[None]:
+    """Name the members whose absences are deleted or brought back."""
+    ids = restoration.change.list_row_keys(Absence, "id")
+    former_ids = absences.list_person_ids(ctx.tx, ids)
+    yield
+    restoration.confine(Absence, person_ids=(*former_ids, *absences.list_person_ids(ctx.tx, ids)))

@@ -3,11 +3,13 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
+from typing import Final
 
 from bot.addresses import AccountRef
 from bot.errors import CommandError
 from bot.framework.events import UndoableChangeMade
 from bot.i18n import Text
+from bot.ids import PersonId
 from bot.normalize import normalize_name
 from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
@@ -16,11 +18,24 @@ from commands.rotation.domain.roster import Roster, make_roster
 from commands.rotation.selectors import plans
 from commands.rotation.services import planning, platform_role
 from commands.rotation.views import labels
+from storage.account import notifications
 from storage.engine import saved_changes
 from storage.engine.saved_changes import SavedChange
+from storage.members import memberships
 from storage.rotation import pools, rotations, turns
-from storage.rotation.rotations import Rotation
-from storage.rotation.turns import TurnStatus
+from storage.rotation.pools import RotationOptOut
+from storage.rotation.rotations import RotatedRole, Rotation, RotationParticipant, RotationStakeholderGroup
+from storage.rotation.turns import Turn, TurnAssignment, TurnStatus
+
+_OWN_MODELS: Final = (
+    Rotation,
+    RotationParticipant,
+    RotationStakeholderGroup,
+    RotationOptOut,
+    RotatedRole,
+    Turn,
+    TurnAssignment,
+)
 
 
 def replan_within_change(ctx: Context, event: UndoableChangeMade) -> None:
@@ -80,6 +95,18 @@ def around_undo(ctx: Context, restoration: Restoration) -> Iterator[None]:
     if rotations.list_rotations(ctx.tx, group_id):
         planning.replan_turns(ctx, group_id, before)
     platform_role.sync_platform_roles(ctx, group_id)
+    person_ids = _list_concerned_ids(ctx, before, make_roster(turns.list_unfinished(ctx.tx, group_id)))
+    restoration.confine(*_OWN_MODELS, person_ids=person_ids)
+
+
+def _list_concerned_ids(ctx: Context, *rosters: Roster) -> list[PersonId]:
+    """List those whose inbox can have a turn of these rosters, and the facilitators, who chair when nobody has one."""
+    duties = (duty for roster in rosters for duty in roster.duties_by_turn_id.values())
+    numbers = {number for duty in duties for number in duty.involved_numbers}
+    return [
+        *notifications.list_person_ids_for_participants(ctx.tx, ctx.group.id, sorted(numbers)),
+        *(member.person_id for member in memberships.list_facilitators(ctx.tx, ctx.group.id)),
+    ]
 
 
 def _require_willing_holders(ctx: Context, before: Roster) -> None:
