@@ -1,5 +1,7 @@
 """Superseding a decision by a later one."""
 
+from dataclasses import replace
+
 from bot.errors import invalid_argument_error
 from bot.i18n import Text
 from commands.common.context import Context
@@ -8,9 +10,17 @@ from commands.polls.selectors.outcome import get_outcome
 from commands.polls.services.closing.announcing import announce_changed_outcome
 from storage import audit
 from storage.audit_kinds import DecisionAudit
+from storage.decisions import decisions
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
-from storage.polls.polls import POLL_CARD_KIND
+from storage.polls.polls import POLL_CARD_KIND, Poll
+
+
+def supersede_by_vote(ctx: Context, poll: Poll, later_poll: Poll) -> None:
+    """Supersede a poll's decision, if it is in force, by that of a later vote. The log names nobody as the actor."""
+    decision, later = (decisions.find_for_poll(ctx.tx, each.id) for each in (poll, later_poll))
+    if decision and decision.is_in_force and later:
+        mark_superseded(replace(ctx, membership_or_none=None), decision, later)
 
 
 def mark_superseded(ctx: Context, decision: Decision, later: Decision) -> None:

@@ -1,21 +1,18 @@
 """Annulling the elections that a recalled coordinator could have packed."""
 
-from dataclasses import replace
-
 from bot.framework.events import MembersChanged
 from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.common.offices import office_announcements, office_changes, packed_elections
 from commands.common.offices.terms_of_office import Office
-from commands.governance.decisions.services.superseding import mark_superseded
+from commands.governance.decisions.services.superseding import supersede_by_vote
 from commands.optional.elections import views
 from commands.optional.elections.services import handover
 from commands.polls.services.closing.cancelling import end_as_canceled
 from commands.polls.services.notices import refresh_poll_card
 from storage import audit
 from storage.audit_kinds import ElectionAudit
-from storage.decisions import decisions
 from storage.members import disqualifications, memberships
 from storage.offices import elections
 from storage.offices.elections import Election
@@ -42,9 +39,7 @@ def _annul_election(ctx: Context, election: Election, poll: Poll, recall: Poll) 
         end_as_canceled(ctx, poll, PollChangeKind.CANCELLED, reason)
     else:
         _undo_result(ctx, election, poll)
-        decision, later = (decisions.find_for_poll(ctx.tx, each.id) for each in (poll, recall))
-        if decision and decision.is_in_force and later:
-            mark_superseded(replace(ctx, membership_or_none=None), decision, later)  # Its proposer did not do this.
+        supersede_by_vote(ctx, poll, recall)
 
 
 def _undo_result(ctx: Context, election: Election, vote: Poll) -> None:

@@ -96,7 +96,9 @@ def erase_from_minutes(ctx: Context, event: ParticipantErasing) -> None:
     """
     about = personnel.list_polls_about_people(ctx.tx, event.group_id)
     about = [poll for poll in about if event.participant_number in poll.participant_numbers]
-    questions = {(poll.short_id,): poll.audit_question for poll in about if poll.audit_question != poll.question}
+    questions: dict[tuple[str, ...], str] = {
+        (poll.short_id,): poll.audit_question for poll in about if poll.audit_question != poll.question
+    }
     for item in agenda_items.list_generated(ctx.tx, event.group_id) if questions else ():
         item.title = questions.get(item.short_ids, item.title)
     copies = approved_minutes.list_copy_references(ctx.tx, event.group_id)
