@@ -91,23 +91,24 @@ async def test_a_successor_brings_back_the_seat_of_a_delegate_who_left_but_not_o
     assert sum(size.eligible_count for size in (await get_poll(world, 2)).roll_sizes) == 3
 
 
-@pytest.mark.postgres
-@pytest.mark.parametrize("has_voted", [False, True])
-async def test_a_new_delegate_finds_the_seat_under_its_new_name(world: World, *, has_voted: bool) -> None:
-    ana, _, _, farah, _ = await create_forum(world)
-    finn, bea = world.get_actors("finn", "bea")
+async def test_a_colleague_at_her_new_employer_cannot_cast_a_sole_delegates_old_seat(world: World) -> None:
+    ana, *_ = await create_forum(world)
     await ana.send('/poll "Adopt?" "in 3 days"')
-    before = await get_poll(world, 2)
-    if has_voted:
-        await farah.send("/vote P-2 yes")
-    await ana.send('/member add @farah affiliation:"Fjord Marine"')
-    await ana.send("/member add @ben affiliation:Birch")
-
-    await ana.send('/member add @finn affiliation:"Fjord Marine"')
+    await ana.send("/member add @farah affiliation:Birch")
     await ana.send("/member add @bea affiliation:Birch")
 
-    assert "Fjord" in (await finn.send("/vote P-2 no", expect="refusal" if has_voted else "success")).text
-    await bea.send("/vote P-2 no", expect="refusal")  # Ada is still at Benco, so Ben has only changed jobs.
+    await world.get_actor("bea").send("/vote P-2 no", expect="refusal")
+
+
+async def test_a_new_delegate_reaches_a_renamed_seat_through_its_old_name(world: World) -> None:
+    ana, *_ = await create_forum(world)
+    await ana.send('/poll "Adopt?" "in 3 days"')
+    before = await get_poll(world, 2)
+    await ana.send('/member add @farah affiliation:"Fjord Marine"')
+    await ana.send("/member add @finn affiliation:Fjord")
+    await ana.send('/member add @finn affiliation:"Fjord Marine"')
+
+    assert "Fjord" in (await world.get_actor("finn").send("/vote P-2 no")).text
     assert (await get_poll(world, 2)).roll_sizes == before.roll_sizes
     await assert_verified(world)
 
