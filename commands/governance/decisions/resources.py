@@ -10,6 +10,7 @@ from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.permissions import list_allowed_actions, list_unavailable_actions, make_button_filter
 from bot.framework.resources import Mutation, Query, WebhookEventType, make_action
+from bot.framework.visibility import is_short_id_visible
 from bot.i18n import Text
 from commands.common.context import Context
 from commands.governance.decisions import commands, permissions, schemas
@@ -92,12 +93,13 @@ def _make_decision(ctx: Context, decision: Decision, poll: Poll) -> schemas.Deci
     outcome = get_outcome(tx, row, public=ctx.is_outsider)
     events = get_visible_history(ctx, decision)
     superseded = [event.other_decision_id for event in events if event.kind is DecisionEventKind.SUPERSEDES]
+    later_id = f"D-{decision.replaced_by_number}"
     return schemas.Decision(
         **dict(entities.make_list_item(ctx, outcome, decision)),
         history=_convert_history(ctx, events),
         challenge_until=permissions.find_challenge_deadline(decision),
         appeal_until=permissions.find_appeal_deadline(tx, decision),
-        superseded_by_id=f"D-{decision.replaced_by_number}" if decision.replaced_by_number else None,
+        superseded_by_id=later_id if decision.replaced_by_number and is_short_id_visible(ctx, later_id) else None,
         supersedes_ids=superseded,
         appeals=_list_appeals(ctx, decision),
         minority_views=minority_views,

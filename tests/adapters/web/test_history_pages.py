@@ -175,3 +175,24 @@ async def test_visitors_are_not_given_a_private_decision_that_was_superseded(sit
         text = (await visitor.get(path)).text
         assert "Meet in June?" in text
         assert not re.search(r"\bD-1\b", text), path
+
+
+async def test_visitors_are_not_given_a_private_decision_that_supersedes(site: Site) -> None:
+    ana = await create_web_group(site, is_public=False)
+    ben = site.world.get_actor("ben")
+    await ben.send("/member join government")
+    await ana.send('/poll open "Meet in May?" closes:"in 12 days"')
+    await publish_group(ana)
+    await ana.send('/poll open "Meet in June?" closes:"in 4 days"')
+    for poll in ("P-2", "P-1"):
+        for member in (ana, ben):
+            await member.send(f"/vote {poll} yes")
+        await site.world.advance(days=6)
+    await ana.send("/decision supersede D-1 by:D-2")
+    assert "Superseded by D-2" in (await ana.send("/decision show D-1")).text
+
+    visitor = site.make_client()
+    for path in ("D-1", "D-1.json", "P-2", "decisions", "/api/v1/groups/harmattan/decisions"):
+        text = (await visitor.get(path if path.startswith("/") else f"/harmattan/{path}")).text
+        assert "Superseded by a later decision" in text, path
+        assert not re.search(r"\bD-2\b", text), path

@@ -14,7 +14,12 @@ from storage import history
 from storage.audit_kinds import DecisionAudit
 from storage.decisions import appeals
 from storage.decisions.appeals import AppealCase
-from storage.decisions.decisions import Decision, find_by_poll_number, select_short_ids_with_superseded
+from storage.decisions.decisions import (
+    Decision,
+    find_by_poll_number,
+    get_private_short_ids,
+    select_short_ids_with_superseded,
+)
 from storage.history import LoggedEvent
 from storage.session import UnitOfWork
 
@@ -53,7 +58,12 @@ def get_histories(tx: UnitOfWork, decisions: Sequence[Decision]) -> dict[int, li
     for entry in entries:
         if entry.subject in ids:
             events = histories[ids[entry.subject]]
-            events.append(_make_event(entry, events, cases))
+            event = _make_event(entry, events, cases)
+            if event.kind is DecisionEventKind.SUPERSEDED:  # Public minutes and reports are made without a caller.
+                private = get_private_short_ids(tx, decisions[0].group_id)
+                if event.other_decision_id in private and entry.subject not in private:
+                    event = replace(event, other_decision_id="")
+            events.append(event)
     for entry in _list_standing_supersessions(entries):
         if (later := entry.facts["by"]) in ids:
             event = replace(

@@ -59,6 +59,8 @@ def format_event_label(event: DecisionEvent) -> LazyText:
             return Text("Outcome confirmed by {name}, on appeal from {names}", name=name, names=parties)
         case DecisionEventKind.SET_ASIDE:
             return Text("Outcome set aside by {name}, on appeal from {names}", name=name, names=parties)
+        case DecisionEventKind.SUPERSEDED if not event.other_decision_id:
+            return Text("Superseded by a later decision")
         case DecisionEventKind.SUPERSEDED:
             return Text("Superseded by {decision}", decision=event.other_decision_id)
         case DecisionEventKind.SUPERSEDES:
@@ -126,6 +128,8 @@ def _format_change(event: DecisionEvent, day: ShortDay) -> LazyText:
     match event.kind:
         case DecisionEventKind.SET_ASIDE:
             return Text("Set aside on {day}.", day=day)
+        case DecisionEventKind.SUPERSEDED if not event.other_decision_id:
+            return Text("Superseded by a later decision on {day}.", day=day)
         case DecisionEventKind.SUPERSEDED:
             return Text("Superseded by {decision} on {day}.", decision=event.other_decision_id, day=day)
         case DecisionEventKind.REINSTATED:
