@@ -12,6 +12,7 @@ from commands.polls.domain.outcome import PollOutcome
 from commands.polls.domain.records import is_vote
 from storage.decisions.appeals import AppealCase, AppealStatus
 from storage.decisions.decisions import Decision
+from storage.groups.tables import Participant
 from storage.polls.polls import Poll
 
 _LEVEL_NAMES: Mapping[str, Text] = {
@@ -73,6 +74,12 @@ def format_determiner_name(decision: Decision) -> LazyText:
     return format_participant(decision.declarer) if decision.declarer else Text("A facilitator")
 
 
+def find_author(decision: Decision, cases: Sequence[AppealCase]) -> Participant | None:
+    """Return who gave a decision its present outcome: whoever changed it after a challenge, or else its declarer."""
+    changes = (case for case in cases if case.decision_id == decision.id and case.response_seq)
+    return next((case.responder for case in changes if case.response_seq == decision.rationale_seq), decision.declarer)
+
+
 def format_determined_by(decision: Decision) -> LazyText:
     """Say who determined an outcome, and until when it can be challenged."""
     sentence = Text("Determined by {name}.", name=format_participant(decision.declarer))
@@ -88,11 +95,13 @@ def _add_challenge_deadline(sentence: Text, decision: Decision) -> LazyText:
     return join_sentences(sentence, Text("This outcome can be challenged until {until}.", until=ShortDay(until)))
 
 
-def format_label_with_way(poll: Poll, decision: Decision, outcome: PollOutcome) -> LazyText:
+def format_label_with_way(
+    poll: Poll, decision: Decision, outcome: PollOutcome, cases: Sequence[AppealCase]
+) -> LazyText:
     """Add to the label of a decision whether a person, a vote or the lack of objections made it."""
     word = outcome.label
-    if decision.declarer:
-        return Text("{word}, as determined by {name}", word=word, name=format_participant(decision.declarer))
+    if author := find_author(decision, cases):
+        return Text("{word}, as determined by {name}", word=word, name=format_participant(author))
     is_plain = word in (Text("Passed"), Text("Rejected"))
     if is_vote(poll):
         return Text("{word} by vote", word=word) if is_plain else Text("{word}, by vote", word=word)

@@ -187,6 +187,15 @@ async def test_appellant_is_told_the_ruling_and_can_go_on_from_there(world: Worl
     assert "has been confirmed. You can appeal to the next level until" in (await dan.send_dm("/inbox")).text
     await dan.click("Appeal", expect="prompt")
     assert "The IESG will rule" in await appeal(dan)
+    assert "You can appeal" not in (await dan.send_dm("/inbox")).text
+
+
+async def test_changed_outcome_is_credited_to_whoever_changed_it(world: World) -> None:
+    ana, _, cleo, dan, _ = await create_determined_decision(world, IETF, "rough consensus")
+    await dan.send('/decision challenge D-1 "No money"')
+    await world.advance(days=15)
+    await cleo.send('/decision respond D-1 "Right" designation:"no rough consensus"')
+    assert "as determined by cleo" in (await ana.send("/decision list")).text
 
 
 async def test_correction_supersedes_its_record_whenever_a_response_adopts_it(world: World) -> None:
