@@ -164,6 +164,14 @@ async def test_changed_outcome_answers_the_appeals_against_the_old_one(world: Wo
     assert "The area director will rule" in await appeal(dan)
 
 
+async def test_chair_cannot_end_an_appeal_by_renaming_her_outcome(world: World) -> None:
+    ana, ben, cleo, dan, _ = await challenge_twice(world, GNSO, "consensus")
+    await appeal(dan)
+    await ben.send('/decision challenge D-1 "It was more than that"')
+    await ana.send('/decision respond D-1 "Right" designation:"full consensus"')
+    assert "(under appeal)" in (await cleo.send("/poll P-1")).text
+
+
 async def test_changed_outcome_can_be_challenged_for_a_whole_period(world: World) -> None:
     ana, _, cleo, dan, eve = await create_determined_decision(world, IETF, "rough consensus")
     await world.advance(days=61)
