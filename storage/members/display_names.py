@@ -31,25 +31,28 @@ _IS_CONFUSABLE = (
     col(Participant.group_id) == sa.bindparam("group_id"),
     col(Participant.name_skeleton) == sa.bindparam("name_skeleton"),
 )
-_EXPECTED_NAMESAKES = select(col(Membership.number)).where(
-    *_IS_CONFUSABLE, MEMBERSHIP_NOT_ENDED_CONDITION, ~HAS_JOINED_CONDITION
-)
-
-
-def find_namesake_number(session: Session, group_id: int, name: str) -> ParticipantNumber | None:
-    """Return the number of the expected participant with a confusable name, or None unless there is exactly one."""
-    numbers = session.exec(
-        _EXPECTED_NAMESAKES, params={"group_id": group_id, "name_skeleton": make_confusable_skeleton(name)}
-    ).all()
-    return numbers[0] if len(numbers) == 1 else None
-
-
-_CURRENT_NAMESAKES = select(col(Membership.person_id)).where(
+_IS_CURRENT_NAMESAKE = (
     IS_MEMBERSHIP_OF_PARTICIPANT_CONDITION,
     col(Participant.group_id) == sa.bindparam("group_id"),
     col(Participant.name_skeleton).in_(sa.bindparam("name_skeletons", expanding=True)),
     MEMBERSHIP_NOT_ENDED_CONDITION,
 )
+_EXPECTED_NAMESAKES = select(col(Membership.number), col(Participant.name_skeleton)).where(
+    *_IS_CURRENT_NAMESAKE, ~HAS_JOINED_CONDITION
+)
+_CURRENT_NAMESAKES = select(col(Membership.person_id)).where(*_IS_CURRENT_NAMESAKE)
+
+
+def find_namesake_number(session: Session, group_id: int, name: str, *, in_any_order: bool) -> ParticipantNumber | None:
+    """Return the number of the expected participant with a confusable name, or None unless there is exactly one.
+
+    "Li Wei" need not be "Wei Li", so `in_any_order` is only for a match that somebody will confirm.
+    """
+    skeleton = make_confusable_skeleton(name)
+    skeletons = [skeleton, *(list_reordered_skeletons(name) if in_any_order else ())]
+    rows = session.exec(_EXPECTED_NAMESAKES, params={"group_id": group_id, "name_skeletons": skeletons}).all()
+    numbers = [number for number, found in rows if found == skeleton] or [number for number, _ in rows]
+    return numbers[0] if len(numbers) == 1 else None
 
 
 def list_namesake_ids(session: Session, group_id: int, name: str) -> list[PersonId]:

@@ -12,7 +12,7 @@ from bot.domain.members import (
     Role,
 )
 from bot.ids import MembershipId, ParticipantNumber, PersonId
-from bot.normalize import make_confusable_skeleton
+from bot.normalize import list_reordered_skeletons, make_confusable_skeleton
 from storage.db.row_changes import update_rows
 from storage.db.session import Session
 from storage.groups.tables import (
@@ -117,7 +117,7 @@ def flag_namesakes(session: Session, group_id: int, name: str, number: Participa
     """Flag and count the pending and new members whose name is confusable with a newly listed participant's."""
     alike = select(Participant.number).where(
         Participant.group_id == group_id,
-        Participant.name_skeleton == make_confusable_skeleton(name),
+        col(Participant.name_skeleton).in_([make_confusable_skeleton(name), *list_reordered_skeletons(name)]),
         Participant.number != number,
     )
     is_alike = col(Membership.number).in_(alike), MEMBERSHIP_NOT_ENDED_CONDITION

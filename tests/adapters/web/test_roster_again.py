@@ -159,3 +159,17 @@ async def test_founder_who_is_listed_with_another_address_is_not_invited(site: S
     preview = await orla.click("Continue", await orla.get(make_create_first_group_url(site.platform.links)), **fields)
     assert "Invite 1 person" in preview.visible_text
     assert "orla@new.example is not used" in preview.visible_text
+
+
+@pytest.mark.parametrize("is_added", [False, True])
+async def test_newcomer_with_a_listed_name_in_the_other_order_is_asked_about(
+    site: Site, ana: Actor, *, is_added: bool
+) -> None:
+    await ana.send('/member import "Lund Eva, government" send:yes')
+    eva = site.world.get_actor("eva")
+    site.world.set_name("eva", "Eva Lund")
+    await (ana.send("/member add @eva government") if is_added else eva.send("/member join government"))
+
+    assert "Lund Eva" in (await ana.send("/member list")).text
+    await ana.send("/member approve @eva same_person:yes")
+    assert (await ana.send("/member list")).text.count("Lund") == 1
