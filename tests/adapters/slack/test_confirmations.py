@@ -22,8 +22,9 @@ async def test_menu_runs_commands_and_asks_for_confirmation(ana: SlackUser) -> N
     confirmation = await ana.select_option("Close group", menu)
     assert "This cannot be undone." in confirmation.block_text
     assert [button["style"] for button in confirmation.buttons if "style" in button] == ["danger"]
-    assert (await ana.click_button("Keep it", confirmation)).text == "Nothing was changed."
+    assert "has changed nothing" in (await ana.click_button("Keep it", confirmation)).text
     assert "Tea has been closed." in (await ana.click_button("Close group", confirmation)).text
+    assert "that answer still stands" in (await ana.click_button("Keep it", confirmation)).text
 
 
 async def test_confirmation_after_a_modal_has_buttons(ana: SlackUser) -> None:
