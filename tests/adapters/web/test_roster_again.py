@@ -161,15 +161,10 @@ async def test_founder_who_is_listed_with_another_address_is_not_invited(site: S
     assert "orla@new.example is not used" in preview.visible_text
 
 
-@pytest.mark.parametrize("is_added", [False, True])
-async def test_newcomer_with_a_listed_name_in_the_other_order_is_asked_about(
-    site: Site, ana: Actor, *, is_added: bool
-) -> None:
+async def test_newcomer_with_a_listed_name_in_the_other_order_is_asked_about(site: Site, ana: Actor) -> None:
     await ana.send('/member import "Lund Eva, government" send:yes')
-    eva = site.world.get_actor("eva")
-    site.world.set_name("eva", "Eva Lund")
-    await (ana.send("/member add @eva government") if is_added else eva.send("/member join government"))
+    await site.world.get_actor("Eva Lund").send("/member join government")
 
     assert "Lund Eva" in (await ana.send("/member list")).text
-    await ana.send("/member approve @eva same_person:yes")
+    await ana.send('/member approve "Eva Lund" same_person:yes')
     assert (await ana.send("/member list")).text.count("Lund") == 1

@@ -93,11 +93,11 @@ async def test_dismissed_friends_cannot_reverse_the_recall(
 async def test_newcomers_can_answer_the_recall_of_a_chair_who_did_not_add_them(
     world: World, steering_group: list[Actor]
 ) -> None:
-    ana, ben, chi, *_, gus = steering_group
+    ana, _, chi, *_, gus = steering_group
     await ana.send("/member role @ben coordinator")
     await advance_elections(world, days=15)
     await ana.send("/member add @pat @pia")
-    await chi.send(f"/member recall @{ben.name} by:@gus")
+    await chi.send("/member recall @ben by:@gus")
     await pass_recall(world, "P-2")
     await gus.send('/member remove @pat @pia "Unwanted" confirmed:yes')
     await advance_elections(world, days=13)
