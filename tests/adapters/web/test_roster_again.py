@@ -165,6 +165,6 @@ async def test_newcomer_with_a_listed_name_in_the_other_order_is_asked_about(sit
     await ana.send('/member import "Lund Eva, government" send:yes')
     await site.world.get_actor("Eva Lund").send("/member join government")
 
-    assert "Lund Eva" in (await ana.send("/member list")).text
+    assert (await ana.send("/member list")).text.startswith("5 members")
     await ana.send('/member approve "Eva Lund" same_person:yes')
-    assert (await ana.send("/member list")).text.count("Lund") == 1
+    assert (await ana.send("/member list")).text.startswith("4 members")

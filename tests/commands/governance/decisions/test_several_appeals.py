@@ -167,8 +167,10 @@ async def test_changed_outcome_answers_the_appeals_against_the_old_one(world: Wo
 async def test_chair_cannot_end_an_appeal_by_renaming_her_outcome(world: World) -> None:
     ana, ben, cleo, dan, _ = await challenge_twice(world, GNSO, "consensus")
     await appeal(dan)
-    await ben.send('/decision challenge D-1 "It was more than that"')
-    await ana.send('/decision respond D-1 "Right" designation:"full consensus"')
+    await ben.send('/decision challenge D-1 "It was less than that"')
+    await ana.send(
+        '/decision respond D-1 "Right" designation:"strong support but significant opposition" effect:adopted'
+    )
     assert "(under appeal)" in (await cleo.send("/poll P-1")).text
 
 
