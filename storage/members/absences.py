@@ -52,7 +52,8 @@ def list_person_ids(session: Session, absence_ids: Sequence[int]) -> Sequence[Pe
     """List the people whose absences have these ids."""
     if not absence_ids:
         return []
-    return session.exec(select(Membership.person_id).join(Absence).where(col(Absence.id).in_(absence_ids))).all()
+    query = select(col(Membership.person_id)).join(Absence).where(col(Absence.id).in_(absence_ids))
+    return session.exec(query).all()
 
 
 def _is_away(now: datetime | sa.BindParameter[datetime]) -> sa.ColumnElement[bool]:
