@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 from sqlalchemy import make_url
 
+from tests.adapters.discord.harness import DiscordHarness
 from tests.adapters.form_drivers import BrowserForms, DiscordForms, FormDriver, Screen, SlackForms
 from tests.support.chat.parsing import SIGNATURES
 from tests.support.database.sqlite_pool import ACTIVE_POOLS
@@ -150,13 +151,21 @@ CASES = {
 }
 
 
+@pytest.fixture
+async def quiet_discord_bot(discord_bot: DiscordHarness) -> DiscordHarness:
+    """A bot that syncs no members in the background, which would write to the tables while a test compares them."""
+    await discord_bot.stop()
+    await discord_bot.start(sync_interval_seconds=3600)
+    return discord_bot
+
+
 @pytest.fixture(params=["browser", "slack", "discord"])
 def driver(request: pytest.FixtureRequest, backend: str) -> FormDriver:
     if request.param == "browser":
         return BrowserForms(request.getfixturevalue("site"))
     if request.param == "slack":
         return SlackForms(request.getfixturevalue("rig"))
-    return DiscordForms(request.getfixturevalue("discord_bot"))
+    return DiscordForms(request.getfixturevalue("quiet_discord_bot"))
 
 
 async def prepare(driver: FormDriver, *lines: str) -> None:
