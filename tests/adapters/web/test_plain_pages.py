@@ -197,7 +197,7 @@ async def test_lists_say_that_a_record_is_disputed(site: Site) -> None:
     await ben.send('/object P-1 "We only asked for a price."')
 
     assert "Disputed" in (await client.get("/~1/decisions")).visible_text
-    assert "Rent the hall. Disputed." in (await cleo.send("/decision list")).text
+    assert "A dispute is open." in (await cleo.send("/decision list")).text
 
 
 async def test_deadline_form_states_the_current_deadline(site: Site) -> None:
