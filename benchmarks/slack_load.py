@@ -150,9 +150,9 @@ class SlackLoad:
     async def _handle_api_call(self, request: web.Request) -> web.Response:
         self.call_count += 1
         arrived_at = time.perf_counter() + self.call_seconds / 2  # The other half is the response's way back.
-        await asyncio.sleep(self.call_seconds)
         as_json = request.content_type == "application/json"
         params = {**request.query, **(await request.json() if as_json else await request.post())}
+        await asyncio.sleep(self.call_seconds)  # The body is read first, because the bot may be stopped meanwhile.
         ts = params.get("ts", f"{next(self._numbers)}.0")
         if blocks := params.get("blocks"):
             self._receive_message(ts, blocks, arrived_at)
