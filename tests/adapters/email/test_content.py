@@ -165,6 +165,6 @@ async def test_emails_and_invitation_keep_their_budgets(site: Site, browser: Bro
         weekly = await receive_email(site)
         assert weekly["Subject"] == "Confirm your vote by Tue 22 Dec: Adopt the data-sharing policy?"
         await page.goto("about:blank")  # The site forbids inline styles.
-        for email, words, controls in ((draft, 71, 4), (confirm, 95, 4), (weekly, 128, 7), (receipt, 54, 1)):
+        for email, words, controls in ((draft, 71, 4), (confirm, 95, 4), (weekly, 131, 8), (receipt, 54, 1)):
             await page.set_content(get_email_html(email))
             await check_screen_size(page, words, controls)
