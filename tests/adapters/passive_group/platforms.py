@@ -65,10 +65,11 @@ class Message:
         )
 
     def notifies(self, name: str, words: str) -> bool:
-        """Return whether it alerts a person to an item. In a channel, their name must follow the item."""
+        """Return whether it alerts a person to an item. In a channel, their name must stand with the item."""
         lines = [self.text]
-        if self.is_in_channel:  # The names follow the items that they share.
-            lines = re.findall(r"[^@]+(?:@\w+(?:, | and | )?)+", self.text)
+        if self.is_in_channel:  # The names precede their items if the post has several audiences, and else follow them.
+            names = r"(?:@\w+(?:, | and | )?)+"
+            lines = re.findall(f"{names}[^@]+" if self.text.startswith("@") else f"[^@]+{names}", self.text)
             lines = [line for line in lines if f"@{name}" in line]
         return name in self.alerted and any(words in line for line in lines)
 
@@ -81,6 +82,7 @@ class Platform(ABC):
         self.roster = roster
         self.clock = app.clock
         self.scheduler = app.scheduler
+        self.store = app.store
         self.messages: list[Message] = []
 
     async def advance_to(self, time: datetime) -> None:
