@@ -27,10 +27,13 @@ def collect_pending_inbox_items(
     now: datetime,
     settings: NotificationSettings,
     mention_routes: Mapping[int, MentionRoute] = frozendict(),
+    *,
+    shows_items: bool = True,
 ) -> dict[str, InboxItem]:
     """Return a person's pending items from all features, by planning key and most urgent first.
 
-    `mention_routes` has the groups in which they are notified by a mention, by id.
+    `mention_routes` has the groups in which they are notified by a mention, by id. Without `shows_items`, the
+    items are only fit for planning, because their wording may be incomplete.
     """
     account = next((route.account for route in mention_routes.values()), settings.account or _NO_ACCOUNT)
     person = PersonProfile(settings.person_id, settings.name, settings.locale.language, settings.locale.timezone)
@@ -43,6 +46,7 @@ def collect_pending_inbox_items(
             account,
             locale,
             find_only_group(tx, settings),
+            shows_items=shows_items,
             mention_group_ids=frozenset(mention_routes),
         )
     pending = planner.index_pending_items_by_key(items)

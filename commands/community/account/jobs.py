@@ -26,7 +26,7 @@ def run_notification_planning(ctx: Context, settings: NotificationSettings, *, a
     tx = ctx.tx
     now = ctx.now
     routes = reach.get_own_mention_routes(tx, settings, now)
-    pending = collect_pending_inbox_items(ctx.registry, tx, now, settings, routes)
+    pending = collect_pending_inbox_items(ctx.registry, tx, now, settings, routes, shows_items=False)
     planner.plan_notifications(ctx, settings, pending, routes, after_refusal=after_refusal)
     if settings.is_reachable_by_email(now) and get_availability_by_group(tx, settings.person_id, now):
         # The weekly digest is due at the recipient's own hour, which no group's job knows.

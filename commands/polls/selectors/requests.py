@@ -64,6 +64,7 @@ def get_call_to_vote(
     *,
     ignores_vote: bool = False,
     batch: Sequence[Poll] = (),
+    needs_projection: bool = True,
 ) -> CallToVote:
     """Collect what a voter is told about an open poll, or the whole channel if `voter` is None.
 
@@ -87,7 +88,7 @@ def get_call_to_vote(
         voter=voter,
         text_change=find_change_since_vote(tx, poll, voter),
         entered_by_name=get_participant_name(tx, poll.group_id, entered_by),
-        projection=find_projection_for_notice(tx, poll, now),
+        projection=find_projection_for_notice(tx, poll, now) if needs_projection else None,
     )
 
 
