@@ -104,7 +104,7 @@ class Availability(NamedTuple):
 
 def get_availability_by_group(session: Session, person_id: PersonId, now: datetime) -> dict[int, Availability]:
     """Return a person's present availability in each of their open groups, by group id."""
-    rows = session.exec(_ABSENCES, params={"person_id": person_id, "now": now}).all()
+    rows = session.read_all(_ABSENCES, person_id=person_id, now=now)
     return {group_id: Availability(number, until, holidays) for group_id, number, until, holidays in rows}
 
 
