@@ -14,7 +14,7 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.ids import PersonId
 from storage.account import planner_jobs
-from storage.account.notifications import NotifiedItem
+from storage.account.notifications import NotifiedItemEntry
 from storage.audit_kinds import ActionItemAudit
 from storage.audit_tables import AuditEntry, UndoneEntry, make_personal_text_expression
 from storage.db.base import (
@@ -191,8 +191,8 @@ def retract_change_notice(session: Session, group_id: int, seq: int, now: dateti
     """
     is_about = col(ChangeNotice.entity_key) == make_notice_key(group_id, seq)
     was_notified = sa.exists().where(
-        col(NotifiedItem.person_id) == ChangeNotice.person_id,
-        col(NotifiedItem.entity_key) == ChangeNotice.entity_key,
+        col(NotifiedItemEntry.person_id) == ChangeNotice.person_id,
+        col(NotifiedItemEntry.entity_key) == ChangeNotice.entity_key,
     )
     session.exec(delete(ChangeNotice).where(is_about, ~was_notified))
     session.exec(update(ChangeNotice).where(is_about).values(is_undone=True, speed=Speed.AT_ONCE))

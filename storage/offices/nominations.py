@@ -13,7 +13,7 @@ from sqlmodel import Field, col, delete, select
 from bot.i18n import Text
 from bot.ids import ParticipantNumber
 from storage.account.delivery_log import DeliveryLogEntry
-from storage.account.notifications import NotifiedItem
+from storage.account.notifications import NotifiedItemEntry
 from storage.db.base import Model, OnUndo, datetime_column, enum_column, participant_key, personal_column
 from storage.db.cipher import decrypt_text, encrypt_text
 from storage.db.session import Session
@@ -144,15 +144,17 @@ def purge_expired(session: Session, now: datetime) -> None:
 
 
 def _was_sent(session: Session, group_id: int, key: str) -> bool:
-    is_waiting = sa.exists().where(col(OutboxEntry.subject) == NotifiedItem.message_subject, IS_UNSENT_CONDITION)
-    query = select(NotifiedItem.person_id).where(_is_in_group(group_id), NotifiedItem.entity_key == key, ~is_waiting)
+    is_waiting = sa.exists().where(col(OutboxEntry.subject) == NotifiedItemEntry.message_subject, IS_UNSENT_CONDITION)
+    query = select(NotifiedItemEntry.person_id).where(
+        _is_in_group(group_id), NotifiedItemEntry.entity_key == key, ~is_waiting
+    )
     return session.exec(query).first() is not None
 
 
 def _is_in_group(group_id: int) -> sa.ColumnElement[bool]:
-    return col(NotifiedItem.person_id).in_(select(Membership.person_id).where(Membership.group_id == group_id))
+    return col(NotifiedItemEntry.person_id).in_(select(Membership.person_id).where(Membership.group_id == group_id))
 
 
 def _delete_notifications(session: Session, group_id: int, *keys: str) -> None:
-    session.exec(delete(NotifiedItem).where(_is_in_group(group_id), col(NotifiedItem.entity_key).in_(keys)))
+    session.exec(delete(NotifiedItemEntry).where(_is_in_group(group_id), col(NotifiedItemEntry.entity_key).in_(keys)))
     session.exec(delete(DeliveryLogEntry).where(col(DeliveryLogEntry.entity_key).in_(keys)))

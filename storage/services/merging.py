@@ -20,7 +20,7 @@ from storage.account import linking
 from storage.account.change_notices import ChangeNotice
 from storage.account.delivery_log import DeliveryLogEntry
 from storage.account.linking import LinkCode, LinkedAccount, LinkedParticipant
-from storage.account.notifications import NotificationPreferences, NotifiedItem
+from storage.account.notifications import NotificationPreferences, NotifiedItemEntry
 from storage.db.base import get_table, make_short_id_expression, make_synchronized_delete
 from storage.db.row_changes import update_rows
 from storage.db.session import Session
@@ -36,7 +36,7 @@ from storage.services.sent_emails import InvitationQuota
 PER_PERSON_TABLES = (
     get_table(RetentionCountdown),
     get_table(NotificationPreferences),
-    get_table(NotifiedItem),
+    get_table(NotifiedItemEntry),
     get_table(DigestSubscription),
     get_table(LinkCode),
     get_table(ChangeNotice),
@@ -188,7 +188,7 @@ def _move_notices(session: Session, first_id: PersonId, second_id: PersonId) -> 
     queued = select(DeliveryLogEntry.entity_key).where(
         DeliveryLogEntry.person_id == second_id, DeliveryLogEntry.state == DeliveryState.QUEUED
     )
-    items = get_table(NotifiedItem)
+    items = get_table(NotifiedItemEntry)
     session.send(move(items).where(items.c.entity_key.not_in(queued)).values(position=None))
     # The planner finds a voter's result only through its held entry.
     unsent_results = move(get_table(DeliveryLogEntry)).where(

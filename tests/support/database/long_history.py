@@ -10,7 +10,7 @@ from typing import Any, Final
 import sqlalchemy as sa
 
 from storage.account.change_notices import ChangeNotice
-from storage.account.notifications import NotifiedItem
+from storage.account.notifications import NotifiedItemEntry
 from storage.audit_tables import AuditEntry
 from storage.db.base import UtcDateTime, get_table
 from storage.db.registry import metadata
@@ -24,7 +24,7 @@ _SCENARIO_WEEKS: Final = 20
 """An upper bound on the length of the scenario. The copies are placed before it."""
 _ID_OFFSET: Final = 10_000
 """Larger than any id or number in the original week. Copies count downwards, so their ids are older too."""
-_SHORT_LIVED_TABLES: Final = (get_table(JobEntry), get_table(ChangeNotice), get_table(NotifiedItem))
+_SHORT_LIVED_TABLES: Final = (get_table(JobEntry), get_table(ChangeNotice), get_table(NotifiedItemEntry))
 """A job is deleted when it has run, and expired notices and items when the next one is added."""
 
 

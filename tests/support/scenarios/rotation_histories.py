@@ -9,7 +9,7 @@ from sqlmodel import col, select
 
 from bot.dates.series import find_break
 from commands.rotation.domain.confirmation import get_absence_tolerance
-from storage.account.notifications import NotifiedItem
+from storage.account.notifications import NotifiedItemEntry
 from storage.groups.tables import Membership
 from storage.members import people
 from storage.rotation import pools, rotations, turns
@@ -119,10 +119,10 @@ class RotationSetup:
 
 def read_scene(tx: UnitOfWork, now: datetime) -> Scene:
     pool_by_id = {row.id: pools.get_pool_members(tx, row, now).values() for row in rotations.list_active(tx, 1)}
-    is_theirs = col(NotifiedItem.person_id) == Membership.person_id
+    is_theirs = col(NotifiedItemEntry.person_id) == Membership.person_id
     sent = {
         (item.entity_key, name)
-        for item, name in tx.exec(select(NotifiedItem, Membership.name).where(is_theirs))
+        for item, name in tx.exec(select(NotifiedItemEntry, Membership.name).where(is_theirs))
         if item.is_delivered
     }
     seen = {}
