@@ -72,7 +72,9 @@ class RollReach:
         return replace(self, voters=voters)
 
     def with_taken_part(self, numbers: Collection[ParticipantNumber]) -> RollReach:
-        """Return a copy in which some voters are not silent, because a record lists them as present."""
+        """Return the reach if some voters are not silent, because a record lists them as present."""
+        if not numbers:
+            return self
         voters = [voter._replace(has_taken_part=True) if voter.number in numbers else voter for voter in self.voters]
         return replace(self, voters=voters)
 
@@ -81,7 +83,7 @@ class RollReach:
         if row.reach is None:
             return row
         count = sum(
-            voter.has_outdated_vote for voter in self.voters if row.stakeholder_name in (None, voter.stakeholder)
+            row.stakeholder_name in (None, voter.stakeholder) for voter in self.voters if voter.has_outdated_vote
         )
         return replace(row, reach=replace(row.reach, outdated_count=count)) if count else row
 
