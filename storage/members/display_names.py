@@ -26,21 +26,22 @@ from storage.groups.tables import (
 )
 from storage.members import people
 
-_IS_CONFUSABLE = (
-    IS_MEMBERSHIP_OF_PARTICIPANT_CONDITION,
-    col(Participant.group_id) == sa.bindparam("group_id"),
-    col(Participant.name_skeleton) == sa.bindparam("name_skeleton"),
-)
-_IS_CURRENT_NAMESAKE = (
-    IS_MEMBERSHIP_OF_PARTICIPANT_CONDITION,
-    col(Participant.group_id) == sa.bindparam("group_id"),
-    col(Participant.name_skeleton).in_(sa.bindparam("name_skeletons", expanding=True)),
-    MEMBERSHIP_NOT_ENDED_CONDITION,
+
+def _has_skeleton(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
+    """Match a group's memberships by their names. With only a join, SQLite could start from all its memberships."""
+    group_id: sa.BindParameter[int] = sa.bindparam("group_id")
+    numbers = sa.select(col(Participant.number)).where(col(Participant.group_id) == group_id, condition).correlate(None)
+    return (col(Membership.group_id) == group_id) & col(Membership.number).in_(numbers)
+
+
+_IS_CONFUSABLE = _has_skeleton(col(Participant.name_skeleton) == sa.bindparam("name_skeleton"))
+_IS_CURRENT_NAMESAKE = MEMBERSHIP_NOT_ENDED_CONDITION & _has_skeleton(
+    col(Participant.name_skeleton).in_(sa.bindparam("name_skeletons", expanding=True))
 )
 _EXPECTED_NAMESAKES = select(col(Membership.number), col(Participant.name_skeleton)).where(
-    *_IS_CURRENT_NAMESAKE, ~HAS_JOINED_CONDITION
+    IS_MEMBERSHIP_OF_PARTICIPANT_CONDITION, _IS_CURRENT_NAMESAKE, ~HAS_JOINED_CONDITION
 )
-_CURRENT_NAMESAKES = select(col(Membership.person_id)).where(*_IS_CURRENT_NAMESAKE)
+_CURRENT_NAMESAKES = select(col(Membership.person_id)).where(_IS_CURRENT_NAMESAKE)
 
 
 def find_namesake_number(session: Session, group_id: int, name: str, *, in_any_order: bool) -> ParticipantNumber | None:
@@ -72,7 +73,7 @@ _ROLE_NAMES = frozenset((*ROLE_ALIASES, *(role.value for role in Role)))
 
 _OTHER_NAMESAKE = (
     select(Membership.id)
-    .where(*_IS_CONFUSABLE, Membership.person_id != sa.bindparam("person_id"), ~col(Membership.is_pending_approval))
+    .where(_IS_CONFUSABLE, Membership.person_id != sa.bindparam("person_id"), ~col(Membership.is_pending_approval))
     .limit(1)
 )
 
