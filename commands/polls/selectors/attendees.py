@@ -72,7 +72,7 @@ def expand_all(
     if len(named) == len(people):
         return named
     ids = {who.membership_id for who in named}
-    voters = {voter.participant_number: voter for voter in memberships.list_voters(ctx.tx, ctx.group.id)}
+    voters = {voter.participant_number: voter for voter in memberships.list_voter_names(ctx.tx, ctx.group.id)}
     covered = shown_ticks.filter_shown_as_all(ctx, voters)
     unnamed = [voter for number, voter in voters.items() if number in covered and voter.id not in ids]
     ticks = shown_ticks.find_ticks(ctx)
@@ -98,8 +98,7 @@ def parse_attendees(
     shown_ticks.require_ticks(ctx, "present", people)
     if says_all(people):
         people = expand_all(ctx, "present", people, get_absentee_numbers(ctx, day, meeting).difference(listed))
-    members = memberships.list_current(ctx.tx, ctx.group.id) if people else ()
-    numbers = {member.id: member.participant_number for member in members if member.is_active}
+    numbers = memberships.get_active_numbers_by_id(ctx.tx, ctx.group.id) if people else {}
     if unknown := [who.name for who in people if who.membership_id not in numbers]:
         text = Text("“{name}” is not a member of this group. List only members, or enter “all”.", name=unknown[0])
         raise invalid_argument_error("present", text)
