@@ -70,7 +70,8 @@ def add_counts_and_notes(content: DigestContent, counts: Mapping[str, LazyText])
         return replace(item, text=Text("{label} · {text}", label=item.text, text=count)) if count else item
 
     def add_count_and_note(item: SummaryItem) -> SummaryItem:
-        return replace(item, text=join_lines(add_count(item).text, notes.get(item.short_id)))
+        counted, note = add_count(item), notes.get(item.short_id)
+        return counted if note is None else replace(counted, text=join_lines(counted.text, note))
 
     return replace(
         content,
