@@ -99,8 +99,8 @@ async def assert_views_agree(ana: Actor, *short_ids: str, expected: str = "") ->
 
 @pytest.mark.parametrize("preset", mark_slow(PRESETS, except_for=("majority", "ietf-rough-consensus")))
 async def test_all_views_show_the_same_outcome(world: World, preset: str) -> None:
-    members = {"ana": "", "ben": "a", "cho": "b", "dan": "a", "fay": "c"}
-    ana, ben, cho, dan, fay = await create_group(world, members=members, stakeholders="a | b | c")
+    members = {"ana": "", "ben": "issuers", "cho": "consumers", "dan": "issuers", "fay": "c"}  # One preset's houses.
+    ana, ben, cho, dan, fay = await create_group(world, members=members, stakeholders="issuers | consumers | c")
     await ana.send("/member role @fay facilitator")
     await publish_group(ana)
     assert preset == "majority" or await send_first_accepted(ana, f"/charter propose {preset}")
