@@ -16,6 +16,7 @@ from bot.contracts.interactions import Reply
 from storage import audit
 from storage.db.short_ids import get_next_number
 from storage.optional.meetings.meetings import Meeting
+from storage.rotation.turns import Turn
 from storage.session import UnitOfWork
 from tests.support.harness import World, format_response
 
@@ -74,7 +75,7 @@ ana: /election open "Who keeps the books?" member office:"Treasurer {round}" unt
 ana: /poll cancel {poll} reason:"Too early" confirmed:yes
 ana: /decision record "Meet {round} times less" yesterday present:"{attendees}"
 ana: /rotation create "host {round}" "every tuesday"
-ana: /rotation assign {turn} @voter1 reason:"A swap"
+ana: /rotation assign {turn} @{stand_in} reason:"A swap"
 ana: /undo confirmed:yes
 newcomer{round}: /member join government
 ana: /member role @newcomer{round} facilitator
@@ -123,6 +124,8 @@ async def measure_changes(world: World, members: int, round_number: int, script:
         "attendees": " | ".join(f"@{format_voter_name(number)}" for number in range(members // 2, members - 1)),
     }
     for line in script.strip().splitlines():
+        if "{stand_in}" in line:
+            values["stand_in"] = await world.read_db(_find_stand_in)
         name, _, text = line.format(**values, **await read_latest_short_ids(world)).partition(": ")
         operation = " ".join(re.findall(r"(?:^/| )([a-z]+)(?= |$)", text)[:2])
         seq = await world.read_db(lambda tx: audit.get_last_seq(tx, GROUP_ID))
@@ -135,6 +138,13 @@ async def measure_changes(world: World, members: int, round_number: int, script:
         with measure(f"jobs after /{operation}", line[:60]) as cost:
             await world.app.scheduler.run_until_idle()
         yield cost
+
+
+def _find_stand_in(tx: UnitOfWork) -> str:
+    """Name a voter whom the lots have not given the latest turn."""
+    query = select(Turn).where(Turn.group_id == GROUP_ID).order_by(col(Turn.number).desc()).limit(1)
+    holders = {assignment.participant.name for assignment in tx.exec(query).unique().one().assignments}
+    return next(name for name in ("voter1", "voter2") if name not in holders)
 
 
 def _find_next_call(tx: UnitOfWork, now: datetime) -> str:
