@@ -47,6 +47,7 @@ def english() -> set[str]:
     return extract_words(text for message in messages for text in get_message_id(message)) - french - pending
 
 
+@pytest.mark.slow
 async def test_french_group_sees_no_english_words(
     world: World,
     english: set[str],
