@@ -2,8 +2,10 @@
 
 import asyncio
 import json
+import math
 import re
 import time
+from collections import deque
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from itertools import count
 from typing import Any, Self
@@ -18,6 +20,8 @@ from tests.adapters.slack.users import make_signature_headers
 VOTE_RECEIPT = "You voted|has been changed"
 """The pattern of the reply to a vote that was stored."""
 MESSAGE_TIMEOUT_SECONDS = 60
+EDITS_PER_MINUTE = 50
+"""What Slack's Tier 3 guarantees for `chat.update` in a workspace. The bursts that it may tolerate are not promised."""
 
 
 @frozen
@@ -44,6 +48,10 @@ class SlackLoad:
         self.call_seconds = 0.0
         """How long each call to Slack takes."""
         self.call_count = 0
+        self.limits_edits = False
+        """Whether edits beyond `EDITS_PER_MINUTE` within any minute are refused."""
+        self.refusal_count = 0
+        self._edit_times: deque[float] = deque(maxlen=EDITS_PER_MINUTE)
         self.button_values: dict[str, str] = {}
         """The values of the posted buttons, by label."""
         self._numbers = count(1)
@@ -152,7 +160,11 @@ class SlackLoad:
         arrived_at = time.perf_counter() + self.call_seconds / 2  # The other half is the response's way back.
         as_json = request.content_type == "application/json"
         params = {**request.query, **(await request.json() if as_json else await request.post())}
+        retry_after = self._admit_edit(arrived_at) if request.match_info["method"] == "chat.update" else 0
         await asyncio.sleep(self.call_seconds)  # The body is read first, because the bot may be stopped meanwhile.
+        if retry_after:
+            refusal = {"ok": False, "error": "ratelimited"}
+            return web.json_response(refusal, status=429, headers={"Retry-After": str(retry_after)})
         ts = params.get("ts", f"{next(self._numbers)}.0")
         if blocks := params.get("blocks"):
             self._receive_message(ts, blocks, arrived_at)
@@ -171,6 +183,15 @@ class SlackLoad:
                 "ts": ts,
             }
         )
+
+    def _admit_edit(self, now: float) -> int:
+        """Count an edit and return 0, or refuse it and return the seconds until there is room."""
+        times = self._edit_times
+        if self.limits_edits and len(times) == EDITS_PER_MINUTE and (seconds := times[0] + 60 - now) > 0:
+            self.refusal_count += 1
+            return math.ceil(seconds)
+        times.append(now)
+        return 0
 
     async def _handle_response(self, request: web.Request) -> web.Response:
         self.call_count += 1
