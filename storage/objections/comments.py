@@ -16,6 +16,7 @@ from storage.groups.tables import ACTIVE_MEMBERSHIP_CONDITION, IS_FACILITATOR_CO
 from storage.members.memberships import make_participant_name_expression
 from storage.objections.objections import (
     IS_ON_UNDECIDED_POLL_CONDITION,
+    IS_REMOVED_CONDITION,
     OBJECTION_QUERY,
     CommentOpinion,
     Objection,
@@ -334,22 +335,36 @@ def hide_identical_comments(session: Session, comment: Objection, ruled_by: Part
     )
 
 
+_WAS_HIDDEN_AFTER_ENTRY = sa.and_(
+    col(Objection.group_id) == AuditEntry.group_id,
+    make_short_id_expression(Objection, "O") == AuditEntry.subject,
+    col(Objection.kind) == ObjectionKind.PUBLIC_COMMENT,
+    col(Objection.ruling_seq) > AuditEntry.seq,
+)
+
+
 def get_hidden_texts(session: Session, group_id: int, first_seq: int, last_seq: int) -> set[str]:
     """Return the wordings of public comments, and the responses to them, that were logged in a range and then hidden.
 
     What a comment said before it was hidden stays hidden when its author rewords it.
     """
-    query = (
-        select(PersonalValue.value)
-        .join_from(PersonalValue, AuditEntry)
-        .join(
-            Objection,
-            (col(Objection.group_id) == group_id) & (make_short_id_expression(Objection, "O") == AuditEntry.subject),
-        )
-        .where(PersonalValue.group_id == group_id, col(PersonalValue.seq).between(first_seq, last_seq))
-        .where(Objection.kind == ObjectionKind.PUBLIC_COMMENT, col(Objection.ruling_seq) > AuditEntry.seq)
+    query = select(PersonalValue.value).join_from(PersonalValue, AuditEntry).join(Objection, _WAS_HIDDEN_AFTER_ENTRY)
+    in_range = PersonalValue.group_id == group_id, col(PersonalValue.seq).between(first_seq, last_seq)
+    return set(session.exec(query.where(*in_range)))
+
+
+def list_hidden_acts(session: Session, group_id: int, first_seq: int, last_seq: int) -> list[tuple[Objection, str]]:
+    """List the entries in a range about public comments that were then hidden, as the comment and the kind."""
+    query = select(Objection, AuditEntry.kind).join_from(AuditEntry, Objection, _WAS_HIDDEN_AFTER_ENTRY)
+    return list(
+        session.exec(query.where(AuditEntry.group_id == group_id, col(AuditEntry.seq).between(first_seq, last_seq)))
     )
-    return set(session.exec(query))
+
+
+def get_removed_short_ids(session: Session, group_id: int) -> set[str]:
+    """Return the short ids of the comments whose authors must not be shown. See `Objection.is_removed`."""
+    query = select(Objection.number).where(Objection.group_id == group_id, IS_REMOVED_CONDITION)
+    return {format_short_id("O", number) for number in session.exec(query)}
 
 
 class HiddenComments(NamedTuple):

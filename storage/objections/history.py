@@ -33,7 +33,7 @@ class ObjectionEventKind(StrEnum):
     OVERRULED = "overruled"
 
 
-_KINDS: Final[dict[str, ObjectionEventKind]] = {
+EVENT_KINDS: Final[dict[str, ObjectionEventKind]] = {
     ObjectionAudit.RAISED: ObjectionEventKind.RAISED,
     ObjectionAudit.EDITED: ObjectionEventKind.REWORDED,
     ObjectionAudit.RESPONDED: ObjectionEventKind.RESPONDED,
@@ -42,7 +42,7 @@ _KINDS: Final[dict[str, ObjectionEventKind]] = {
     ObjectionAudit.WITHDRAWN: ObjectionEventKind.WITHDRAWN,
     ObjectionAudit.OVERRULED: ObjectionEventKind.OVERRULED,
 }
-EVENT_AUDIT_KINDS: Final = tuple(_KINDS)
+EVENT_AUDIT_KINDS: Final = tuple(EVENT_KINDS)
 """The kinds of audit entries that are events of a history."""
 _SUPPORT_KINDS: Final = ObjectionAudit.SUPPORTED, ObjectionAudit.SUPPORT_WITHDRAWN
 
@@ -210,7 +210,7 @@ def _make_event(entry: LoggedEvent) -> ObjectionEvent:
     return ObjectionEvent(
         entry.seq,
         entry.occurred_at,
-        _KINDS[entry.kind],
+        EVENT_KINDS[entry.kind],
         entry.actor_name,
         texts.get("text") or texts.get("answer") or texts.get("ruling", ""),
         texts.get("resolve", ""),

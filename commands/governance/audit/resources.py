@@ -84,11 +84,13 @@ def _list_public_entries(ctx: Context) -> list[AuditEntry]:
     prefixes = _list_page_prefixes(ctx)
     kinds = ctx.registry.audit.public_acts.keys() | ctx.registry.audit.anonymous_kinds
     undone = audit_queries.get_undone_numbers(ctx.tx, ctx.group.id)
+    is_withheld = selectors.make_comment_filter(ctx)
     rows = [
         row
         for row in audit_queries.list_latest_entries(ctx.tx, ctx.group.id, limit=MAX_SCANNED_ENTRIES)
         if row.seq not in undone
         and row.kind in kinds
+        and not is_withheld(row.kind, row.subject)
         # A series adds its next action item as its owner's day ends, which would show their time zone.
         and not (row.kind == ActionItemAudit.ADDED and row.actor_number is None)
         and row.subject.startswith(prefixes)

@@ -60,7 +60,7 @@ def make_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name: str, s
     if event := next((event for event in shown if event.seq == seq), None):
         return MinutesLine(history.format_minutes_line(objection, event), objection.poll.short_id)
     if event := next((event for event in events if event.seq == seq and event.kind is ObjectionEventKind.RAISED), None):
-        return MinutesLine(Text("{text}.", text=history.format_event_label(objection, event)), objection.poll.short_id)
+        return MinutesLine(history.format_wordless_minutes_line(objection, event.kind), objection.poll.short_id)
     return None
 
 

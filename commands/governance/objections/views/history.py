@@ -20,8 +20,12 @@ _TEXTLESS_KINDS = ObjectionEventKind.MAINTAINED, ObjectionEventKind.RESOLVED, Ob
 
 def format_event_label(objection: Objection, event: ObjectionEvent) -> LazyText:
     """Say who did what, without a full stop: "Response from Ana"."""
+    return _format_label(objection, event.kind, event.actor_name)
+
+
+def _format_label(objection: Objection, kind: ObjectionEventKind, actor_name: str) -> LazyText:
     name = format_objection_author(objection)
-    match event.kind:
+    match kind:
         case ObjectionEventKind.RAISED if objection.is_comment:
             return Text("Comment from {name}", name=name)
         case ObjectionEventKind.RAISED if objection.is_dispute:
@@ -31,7 +35,7 @@ def format_event_label(objection: Objection, event: ObjectionEvent) -> LazyText:
         case ObjectionEventKind.REWORDED:
             return Text("Reworded by {name}", name=name)
         case ObjectionEventKind.RESPONDED:
-            return Text("Response from {name}", name=format_name_or_placeholder(event.actor_name))
+            return Text("Response from {name}", name=format_name_or_placeholder(actor_name))
         case ObjectionEventKind.MAINTAINED:
             return Text("Kept open by {name}", name=name)
         case ObjectionEventKind.RESOLVED:
@@ -39,7 +43,7 @@ def format_event_label(objection: Objection, event: ObjectionEvent) -> LazyText:
         case ObjectionEventKind.WITHDRAWN:
             return Text("Withdrawn by {name}", name=name)
         case ObjectionEventKind.OVERRULED:
-            return Text("Overruled by {name}", name=format_name_or_placeholder(event.actor_name))
+            return Text("Overruled by {name}", name=format_name_or_placeholder(actor_name))
 
 
 def format_event_text(event: ObjectionEvent) -> LazyText | None:
@@ -121,16 +125,22 @@ def _format_supporters(names: Sequence[str]) -> list[LazyText]:
     return [Text("Also objecting: {names}.", names=join_and(*names))] if names else []
 
 
+def format_wordless_minutes_line(objection: Objection, kind: ObjectionEventKind) -> LazyText:
+    """Format an act of an objection's author for the minutes, without anything that they wrote."""
+    author = format_objection_author(objection)
+    if kind is ObjectionEventKind.RESOLVED:
+        return Text("{name} confirmed that their objection was resolved.", name=author)
+    if kind is ObjectionEventKind.MAINTAINED:
+        return Text("{name} maintains their objection.", name=author)
+    return Text("{text}.", text=_format_label(objection, kind, ""))
+
+
 def format_minutes_line(objection: Objection, event: ObjectionEvent) -> LazyText:
     """Format an event for the minutes of the meeting in which it happened."""
     author = format_objection_author(objection)
     text = format_event_text(event)
     if text is None:
-        if event.kind is ObjectionEventKind.RESOLVED:
-            return Text("{name} confirmed that their objection was resolved.", name=author)
-        if event.kind is ObjectionEventKind.MAINTAINED:
-            return Text("{name} maintains their objection.", name=author)
-        return Text("{text}.", text=format_event_label(objection, event))
+        return format_wordless_minutes_line(objection, event.kind)
     if event.kind is ObjectionEventKind.RAISED and not objection.is_comment:
         return Text("{name} objected: {reason}", name=author, reason=text)
     if event.is_response and not objection.is_comment:

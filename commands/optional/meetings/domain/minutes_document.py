@@ -110,13 +110,14 @@ class MinutesDocument:
         )
         return replace(self, sections=tuple(sections))
 
-    def omit_comments(self, texts: Collection[str]) -> MinutesDocument:
-        """Return a copy without the lines that give one of these texts as a comment, or as a response to one."""
+    def omit_comments(self, texts: Collection[str], wordless_lines: Collection[LazyText]) -> MinutesDocument:
+        """Return a copy without the `wordless_lines`, and those that give a text as a comment or a response to one."""
         quoted = [*map(format_text_or_erased_placeholder, texts)]
-        sections = (
-            replace(section, lines=tuple(line for line in section.lines if line.args.get("title") not in quoted))
-            for section in self.sections
-        )
+
+        def is_kept(line: LazyText) -> bool:
+            return line.args.get("title") not in quoted and line not in wordless_lines
+
+        sections = (replace(section, lines=tuple(filter(is_kept, section.lines))) for section in self.sections)
         return replace(self, sections=tuple(sections))
 
 

@@ -11,6 +11,7 @@ from bot.rendering.page_links import link_title_to_entity_page
 from commands.common.context import Context
 from commands.governance.decisions.selectors.history import list_events_after
 from commands.governance.decisions.views.history import format_event, format_event_label
+from commands.governance.objections.views.history import format_wordless_minutes_line
 from commands.optional.meetings.domain.minutes_document import MinutesDocument, format_heading
 from commands.optional.meetings.domain.stored_minutes import (
     PARTICIPANT_FIELD,
@@ -22,6 +23,8 @@ from commands.optional.meetings.views import cards
 from commands.optional.meetings.views.minutes_text import ApprovedVersion
 from storage import audit_queries
 from storage.objections import comments
+from storage.objections.history import EVENT_KINDS, ObjectionEventKind
+from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import minutes as stored_minutes
 from storage.optional.meetings.meetings import Meeting
 from storage.polls import polls
@@ -42,15 +45,33 @@ def find_approved_version(ctx: Context, meeting: Meeting) -> ApprovedVersion | N
     document = read_document(ctx.tx, meeting, stored.public_text if is_public else stored.text)
     is_hidden = cache(lambda short_id: not visibility.is_short_id_visible(ctx, short_id))
     visible = document.omit_entities(is_hidden, format_heading(cards.HIDDEN_AGENDA_ITEM_PLACEHOLDER))
-    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
-    assert meeting.ended_seq is not None, "only the minutes of an ended meeting are approved"
-    visible = visible.omit_comments(
-        comments.get_hidden_texts(ctx.tx, meeting.group_id, meeting.began_seq, meeting.ended_seq)
-    )
+    visible = _omit_hidden_comments(ctx.tx, meeting, visible)
     if visible != document:
         return ApprovedVersion(visible, is_erased=True)
     copy = ctx.tx.get(stored_minutes.MinutesCopy, (meeting.id, is_public))
     return ApprovedVersion(document, copy.text, is_erased=not copy.text) if copy else ApprovedVersion(document)
+
+
+def _omit_hidden_comments(tx: UnitOfWork, meeting: Meeting, document: MinutesDocument) -> MinutesDocument:
+    """Leave out the words of the comments that have been hidden, and the lines that only name their authors."""
+    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
+    assert meeting.ended_seq is not None, "only the minutes of an ended meeting are approved"
+    acts = comments.list_hidden_acts(tx, meeting.group_id, meeting.began_seq, meeting.ended_seq)
+    if not acts:
+        return document
+    approval = audit_queries.find_latest_of_kind(tx, meeting.group_id, meeting.short_id, MeetingAudit.MINUTES_APPROVED)
+    lines = [
+        # A wording that was replaced is minuted as if the comment had just been made.
+        format_wordless_minutes_line(
+            comment, ObjectionEventKind.RAISED if kind is ObjectionEventKind.REWORDED else kind
+        )
+        for comment, audit_kind in acts
+        if (kind := EVENT_KINDS.get(audit_kind))
+        # What was hidden before the approval is not in the minutes, so an equal line there is about something else.
+        if approval and (comment.ruling_seq or 0) > approval.seq
+    ]
+    texts = comments.get_hidden_texts(tx, meeting.group_id, meeting.began_seq, meeting.ended_seq)
+    return document.omit_comments(texts, lines)
 
 
 def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocument:

@@ -200,3 +200,29 @@ async def test_later_fate_of_a_decision_is_shown_beside_the_text(world: World) -
         in (await ana.send("/minutes M-1")).text
     )
     assert await is_as_hashed(world, ana)
+
+
+@pytest.mark.postgres
+async def test_author_of_a_hidden_comment_leaves_the_minutes_and_the_public_log(world: World) -> None:
+    ana, _, cleo, _ = await create_group(world)
+    await publish_group(ana)
+    await ana.send('/call "The report" asks:comments closes:"in 9 days"')
+    await ana.send('/meet "Council" "in 1 hour"')
+    await world.advance(minutes=65)
+    for author, short_id in ((world.get_actor("zora"), "O-1"), (cleo, "O-2")):
+        await author.send(f'/objection raise P-1 text:"First words of {short_id}"')
+        await author.send(f'/objection raise P-1 text:"Second words of {short_id}"')
+        await author.send(f"/objection withdraw {short_id} confirmed:yes")
+        await author.send(f'/objection raise P-1 text:"Third words of {short_id}"')
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    assert "Withdrawn by zora" in (await ana.send("/minutes M-1")).text
+
+    await ana.send('/comment hide O-1 "Libel" confirmed:yes')
+
+    minutes = (await ana.send("/minutes M-1")).text
+    assert "zora" not in minutes
+    assert "Withdrawn by cleo" in minutes
+    log = (await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/record.json")).text
+    assert ('"O-1"' in log, '"O-2"' in log) == (False, True)
+    await assert_verified(world)
