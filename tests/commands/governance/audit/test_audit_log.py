@@ -10,7 +10,9 @@ from bot.domain.audit_export import parse_audit_file
 from storage.audit import append_entry
 from storage.audit_kinds import PollAudit
 from storage.db.database import Database
+from storage.session import UnitOfWork
 from tests.support.harness import World
+from tests.support.scenarios.groups import create_group, publish_group
 from tests.support.web.site import fetch_public_page
 
 pytestmark = pytest.mark.threads
@@ -129,4 +131,46 @@ async def test_link_in_an_older_entry_withholds_that_entry(world: World) -> None
     *_, with_link, without_link = json.loads(text)["entries"]
     assert (type(with_link), without_link["kind"]) == (str, "poll.edited")
     assert "s3cret" not in text
+    parse_audit_file(text)
+
+
+async def test_decision_that_a_private_one_supersedes_does_not_name_it(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send('/agreed "Rent a tent" today present:all')
+    await ana.send('/poll "Rent a barn?" closes:"in 30 days"')
+    await world.advance(days=8)
+    await publish_group(ana)
+    await world.advance(minutes=5)
+    await ana.send('/agreed "Rent the hall" today present:all')
+    await world.advance(days=8)
+    for name in ("ana", "ben", "cleo", "dan"):
+        await world.get_actor(name).send("/vote P-2 yes")
+    await world.advance(days=30)
+    await ana.send("/decision supersede D-2 by:D-3")
+
+    text = (await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/record.json")).text
+
+    assert ('"D-2"' in text, '"D-3"' in text) == (True, False)
+    parse_audit_file(text)
+
+
+async def test_no_public_fact_names_a_private_item(world: World) -> None:
+    ana = world.get_actor("ana")
+    await ana.send("/group create Tea")
+    await ana.send('/action add "Private task"')
+    await world.advance(days=1)
+    await publish_group(ana)
+    await world.advance(days=1)
+    acts = world.app.engine.registry.audit.public_acts
+    cases = [(kind, name) for kind, act in acts.items() for name in act.public_facts if name != "poll"]
+
+    def log(tx: UnitOfWork) -> None:
+        for kind, name in cases:
+            for value in ("A-1", ["A-1"], "A-10"):
+                append_entry(tx, 1, kind, world.now, actor=None, subject="A-2", facts={name: value})
+
+    await world.app.store.write(log)
+
+    text = (await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/record.json")).text
+    assert (text.count('"A-1"'), text.count('"A-10"')) == (0, len(cases))
     parse_audit_file(text)
