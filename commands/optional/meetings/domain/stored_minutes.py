@@ -6,14 +6,20 @@ up again when they are read.
 
 import json
 import re
-from collections.abc import Mapping
-from typing import Final
+from collections.abc import Mapping, Sequence
+from typing import Final, NamedTuple
 
 from bot.blocks import Paragraph
-from bot.i18n import Bold, LazyText
+from bot.i18n import Bold, LazyText, TextArg, map_text_args
 from bot.rendering.phrases import split_lines
 from bot.rendering.reply_json import deserialize_reply, pack_text, unpack_text
-from commands.optional.meetings.domain.minutes_document import PART_HEADINGS, MinutesDocument, Section, SectionKind
+from commands.optional.meetings.domain.minutes_document import (
+    PART_HEADINGS,
+    MinutesDocument,
+    Section,
+    SectionKind,
+    iter_quoted_ids,
+)
 
 PLACEHOLDER_PREFIX: Final = "\x02"
 """A control character, which users cannot type."""
@@ -68,6 +74,36 @@ def insert_placeholders(stored: str, placeholders: Mapping[str, str]) -> str:
     """Replace names and texts in stored minutes by their placeholders. Without any, the minutes stay as they are."""
     document = deserialize_minutes(stored)
     replaced = document.map_args(lambda arg: placeholders.get(arg, arg) if isinstance(arg, str) else arg)
+    return stored if replaced == document else serialize_minutes(replaced)
+
+
+# OLDER DATA: Up to 0.8.0, an erasure left the name in the minutes' copy of a recall's question. That copy then differs
+# from the poll's question, so it is known only by its pattern. These two can go with `COPY_OLDER_MINUTES_JOB`.
+class NamingQuestion(NamedTuple):
+    """A poll's question that names people."""
+
+    poll_number: int
+    short_ids: set[str]
+    """Those under which minutes quote it."""
+    pattern: re.Pattern[str]
+    """It matches the question with any names."""
+
+
+def insert_question_placeholders(stored: str, questions: Sequence[NamingQuestion]) -> str:
+    """Replace questions in stored minutes by their placeholders, except in a line that quotes another entity."""
+
+    def replace_in_line(line: LazyText) -> LazyText:
+        quoted = set(iter_quoted_ids(line))
+        candidates = [question for question in questions if not quoted or quoted & question.short_ids]
+
+        def replace_arg(arg: TextArg) -> TextArg:
+            found = (each for each in candidates if isinstance(arg, str) and each.pattern.fullmatch(arg))
+            return next((make_placeholder(QUESTION_FIELD, each.poll_number) for each in found), arg)
+
+        return map_text_args(line, replace_arg)
+
+    document = deserialize_minutes(stored)
+    replaced = document.map_texts(replace_in_line)
     return stored if replaced == document else serialize_minutes(replaced)
 
 

@@ -1,5 +1,6 @@
 """Approved minutes keep the text that was hashed, until a part of it is erased or hidden."""
 
+import json
 import re
 from dataclasses import replace
 
@@ -10,8 +11,10 @@ from sqlmodel import select
 from adapters.web.services.pages import PublicPages
 from bot.domain import audit_chain
 from storage.audit_tables import PersonalValue
+from storage.engine.scheduled_jobs import schedule_job
 from storage.optional.meetings.meetings import Meeting
 from storage.optional.meetings.minutes import ApprovedMinutes, MinutesCopy
+from storage.session import UnitOfWork
 from tests.support.database.verification import assert_verified
 from tests.support.harness import Actor, World
 from tests.support.scenarios.groups import create_group, publish_group
@@ -224,5 +227,43 @@ async def test_author_of_a_hidden_comment_leaves_the_minutes_and_the_public_log(
     assert "zora" not in minutes
     assert "Withdrawn by cleo" in minutes
     log = (await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/record.json")).text
-    assert ('"O-1"' in log, '"O-2"' in log) == (False, True)
+    entries = [entry for entry in json.loads(log)["entries"] if isinstance(entry, dict)]
+    assert [entry["kind"] for entry in entries if entry["subject"] == "O-1"] == ["objection.hidden"]
+    assert any(entry["subject"] == "O-2" for entry in entries)
     await assert_verified(world)
+
+
+@pytest.mark.parametrize("has_agenda_item", [True, False])
+async def test_name_that_an_older_release_erased_leaves_a_recalls_question(
+    world: World, *, has_agenda_item: bool
+) -> None:
+    """Up to 0.8.0, minutes stored the question as it stood, and an erasure changed only the poll."""
+    ana, ben, cleo, dan = await create_group(world)
+    await world.advance(days=15)
+    if has_agenda_item:
+        await ben.send("/member recall @ana by:@dan")
+    await ana.send('/meet "Council" "in 1 hour"')
+    await world.advance(minutes=65)
+    if not has_agenda_item:
+        await ben.send("/member recall @ana by:@dan")
+    await ben.send('/poll "Should tea replace milk as coordinator?"')
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    await dan.send("/privacy erase confirmed:yes")
+
+    def store_as_before(tx: UnitOfWork) -> None:
+        stored = tx.exec(select(ApprovedMinutes)).one()
+        question = "Should dan replace ana as coordinator?"
+        stored.text = stored.public_text = stored.text.replace(r"\u0002poll_question 1", question)
+        assert question in stored.text
+        tx.exec(sa.delete(MinutesCopy))
+        schedule_job(tx, "minutes copy", tx.exec(select(Meeting.key)).one(), world.now)
+
+    await world.app.store.write(store_as_before)
+    await world.advance(minutes=1)
+
+    for line in ("/minutes M-1", "/meeting show M-1 text"):
+        text = (await cleo.send(line)).text
+        assert "Should participant 4 replace ana as coordinator?" in text
+        assert "Should tea replace milk as coordinator?" in text
+        assert not re.search(r"\bdan\b", text)
