@@ -28,7 +28,8 @@ class MinuteNote(Model, table=True):
     agenda_position: int | None = None
     """The item that its author named, or that a chair had moved on to.
 
-    None stands for the first item if the meeting turns out to be chaired, and otherwise for any other business.
+    With None, a note from during the meeting belongs to the first item if the meeting turns out to be chaired.
+    One that was written afterwards belongs to no item.
     """
     struck_seq: int | None = None
     """The audit entry with who struck it, and why. None while it stands."""

@@ -66,5 +66,5 @@ def list_not_reached(items: Sequence[AgendaItem]) -> list[AgendaItem]:
 
 
 def can_carry_over(item: AgendaItem) -> bool:
-    """Return whether a later call would lack an item. Generated and standing items return by themselves."""
-    return item.author_number is not None and not (item.is_standing or item.put_off_at)
+    """Return whether a later call would lack an item that has a text. Generated and standing items return anyway."""
+    return bool(item.author_text) and not (item.is_standing or item.put_off_at)

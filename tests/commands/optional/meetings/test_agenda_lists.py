@@ -301,3 +301,45 @@ async def test_search_finds_items_and_notes_as_the_reader_may_see_them(world: Wo
     assert await find("moorings") == (["M-3"], ["M-3"])
     assert await find("dismissal") == (["M-1", "M-3"], [])
     assert await find("harbourmaster") == ([], [])
+
+
+@pytest.mark.parametrize("moves_on", [True, False])
+@pytest.mark.parametrize("line", ['/minutes write M-1 notes:"We met" confirmed:yes', '/minutes add M-1 "We met"'])
+async def test_notes_after_a_call_belong_to_no_item(world: World, ana: Actor, line: str, *, moves_on: bool) -> None:
+    await ana.send('/agenda add M-1 "Approve the minutes" standing:yes')
+    await ana.send('/agenda add M-1 "Budget"')
+    await go_to(world, "2026-12-03T14:05")
+    await ana.send('/minutes add M-1 "Said early"')
+    if moves_on:
+        await ana.send("/agenda next")
+    await ana.send("/meeting adjourn")
+
+    await ana.send(line)
+    await ana.send('/minutes add M-1 "Too dear" item:2')
+    await ana.send('/minutes add M-1 "Said early, and well" replaces:1')
+
+    text = (await ana.send("/meeting show M-1 text")).text
+    general, first, second = re.split(r"^[12]\. .*", text.partition("\nNotes\n")[2], flags=re.MULTILINE)
+    assert "We met" in general
+    assert "Said early, and well" in (first if moves_on else general)
+    assert "Too dear" in second
+
+
+@pytest.mark.postgres
+async def test_erased_items_leave_the_list(world: World, ana: Actor, ben: Actor) -> None:
+    await ben.send('/agenda add M-1 "News" standing:yes')
+    await ana.send('/agenda add M-1 "Apologies" standing:yes')
+    await ben.send('/agenda add M-1 "Budget"')
+    await go_to(world, "2026-12-03T14:05")
+    await ana.send("/agenda next")
+    await ana.send("/meeting adjourn")
+    assert await list_titles(ana, "M-3") == ["News", "Apologies", "Budget"]
+
+    await ben.send("/privacy erase confirmed:yes")
+
+    assert "erased" not in (await ana.send("/agenda show M-3")).text
+    await go_to(world, "2026-12-10T14:05")
+    agenda = (await ana.send("/agenda show M-3")).text
+    assert ("1. Apologies" in agenda, "erased" in agenda) == (True, False), agenda
+    assert "(text erased)" in (await ana.send("/minutes M-1")).text, "a call that was held keeps its numbering"
+    await assert_verified(world)
