@@ -2,11 +2,15 @@
 
 Every instance is a process of its own. A proxy delays the database's responses. The rates are
 by the wall clock, because waiting is what they measure.
+
+The two voters of a group vote at the same moment. One instance puts both votes into one transaction, but two instances
+get one each, and must take turns with the group's lock. The figures named `apart` have one voter in each group.
 """
 
 import asyncio
 import sys
 import time
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 from itertools import cycle
@@ -43,6 +47,7 @@ def run_benchmark() -> Iterator[Measurement]:
     for name, measured, baseline, minimum in (
         ("latency", "2ms", "0ms", MIN_NEARBY_SHARE),
         ("instances", "40ms_two", "40ms_one", MIN_SECOND_INSTANCE_GAIN),
+        ("instances_apart", "40ms_two_apart", "40ms_one_apart", MIN_SECOND_INSTANCE_GAIN),
         ("pool", "40ms_large_pool", "40ms_one", MIN_LARGE_POOL_GAIN),
     ):
         ratio = median(value / base for value, base in zip(rates[measured], rates[baseline], strict=True))
@@ -53,22 +58,25 @@ async def _measure_rounds(folder: Path, database_url: str) -> dict[str, list[flo
     """Return the votes per second of each round, by set-up. The second instance runs only while it is measured."""
     async with SlackLoad() as slack, _DelayingProxy(database_url) as proxy:
         settings = {**slack.settings, "CONVENOR_DATABASE_URL": proxy.url}
-        rates: dict[str, list[float]] = {"0ms": [], "2ms": [], "40ms_one": [], "40ms_two": []}
+        rates: dict[str, list[float]] = defaultdict(list)
         async with run_checked_instance(folder / "first", settings) as first:
             voters = [
                 voter
                 for number in range(GROUPS)
                 for voter in await create_voters(slack, first.url, f"C{number}", VOTERS_PER_GROUP)
             ]
+            apart = voters[::VOTERS_PER_GROUP]
             await _measure_rate(voters, [first.url], WARM_SECONDS)
             for _ in range(ROUNDS):
                 for name, proxy.delay in (("0ms", 0), ("2ms", NEARBY_DELAY), ("40ms_one", DISTANT_DELAY)):
                     rates[name].append(await _measure_rate(voters, [first.url], SECONDS))
+                rates["40ms_one_apart"].append(await _measure_rate(apart, [first.url], SECONDS))
                 proxy.delay = 0
                 async with run_checked_instance(folder / "second", settings) as second:
                     await _measure_rate(voters, [second.url], WARM_SECONDS)
                     proxy.delay = DISTANT_DELAY
                     rates["40ms_two"].append(await _measure_rate(voters, [first.url, second.url], SECONDS))
+                    rates["40ms_two_apart"].append(await _measure_rate(apart, [first.url, second.url], SECONDS))
         proxy.delay = 0
         settings["CONVENOR_DATABASE_URL"] += f"?pool_size={LARGE_POOL_SIZE}"
         async with run_checked_instance(folder / "first", settings) as large:
