@@ -78,8 +78,8 @@ def put_off_agenda_item(ctx: Context, command: commands.PutOffAgendaItem) -> Rep
     meeting = command.meeting
     item = agenda.get_changeable_item(ctx, meeting, command.item)
     target = None
-    if not item.is_standing and (command.to or not meeting.began_at):
-        call = agenda_lists.get_later_call(ctx, meeting, command.to)
+    if not item.is_standing and (command.date or not meeting.began_at):
+        call = agenda_lists.get_later_call(ctx, meeting, command.date)
         target = plan_later_date(ctx, call) if isinstance(call, LaterDate) else call
     agenda.put_off_item(ctx, meeting, item, target)
     target = target or agenda_lists.find_taker_of_text(ctx.tx, item)

@@ -115,4 +115,4 @@ def get_later_call(ctx: Context, meeting: Meeting, at: datetime | None) -> Call:
     found = [call for call in _list_later(ctx, meeting) if first <= call.starts_at <= last]
     for call in _select_same_call(found, meeting) or found:
         return call
-    raise invalid_argument_error("to", Text("There is no later meeting on {day}. Choose another.", day=ShortDay(at)))
+    raise invalid_argument_error("date", Text("There is no later meeting on {day}. Choose another.", day=ShortDay(at)))

@@ -190,7 +190,7 @@ def put_off_item(ctx: Context, meeting: Meeting, item: AgendaItem, target: Meeti
         if moved.id:
             tx.delete(moved)
     elif moved:
-        _validate_new_item(others, item.text, field="to")
+        _validate_new_item(others, item.text, field="date")
         moved.from_meeting = meeting
         if target:
             moved.meeting_id = target.id

@@ -147,14 +147,14 @@ async def test_item_is_put_off_to_a_later_date_before_or_after_its_call(world: W
     assert "standing item" in (await ana.send("/agenda postpone M-1 Apologies", expect="refusal")).text
     assert "no later meeting" in (await ana.send('/agenda postpone M-1 Budget to:"16 dec"', expect="refusal")).text
     form = await ana.open_form("/agenda postpone M-1")
-    item, to = map(form.find_field, ("item", "to"))
-    assert "Thu 17 Dec" in (await ana.submit_form(form, item=item.choices[0].value, to=to.choices[1].value)).text
+    item, date = map(form.find_field, ("item", "date"))
+    assert "Thu 17 Dec" in (await ana.submit_form(form, item=item.choices[0].value, date=date.choices[1].value)).text
 
     await go_to(world, "2026-12-03T14:05")
     await ana.send("/agenda next")
     await ana.send("/meeting adjourn")
     assert await list_titles(ana, '"10 dec"') == ["Apologies", "Survey"]
-    await ana.send('/agenda postpone M-1 Survey to:"17 dec"')
+    await ana.send("/agenda postpone M-1 Survey to 17 dec")
     assert await list_titles(ana, '"10 dec"') == ["Apologies"]
     assert await list_titles(ana, '"17 dec"') == ["Apologies", "Budget", "Survey"]
     assert "Survey. Added by ana ⟦put off from Thu 3 Dec⟧" in (await ana.send('/agenda show "17 dec"')).text
@@ -343,3 +343,18 @@ async def test_erased_items_leave_the_list(world: World, ana: Actor, ben: Actor)
     assert ("1. Apologies" in agenda, "erased" in agenda) == (True, False), agenda
     assert "(text erased)" in (await ana.send("/minutes M-1")).text, "a call that was held keeps its numbering"
     await assert_verified(world)
+
+
+@pytest.mark.parametrize(
+    ("language", "duration", "day"),
+    [("es", "minutos", "fecha"), ("pt", "minutos", "data"), ("ru", "минуты", "дата"), ("zh", "分钟", "日期")],
+)
+async def test_duration_and_later_day_have_their_own_words(ana: Actor, language: str, duration: str, day: str) -> None:
+    await ana.send(f"/group settings language:{language} confirmed:yes")
+
+    await ana.send(f'/agenda add M-1 "Budget" {duration}:25')
+    agenda = (await ana.send("/agenda show M-1")).text
+
+    assert "25" in agenda
+    assert f"{duration}:" not in agenda
+    assert "17" in (await ana.send(f'/agenda postpone M-1 "Budget" {day}:2026-12-17')).text
