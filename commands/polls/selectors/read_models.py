@@ -29,7 +29,7 @@ from commands.polls.domain.versions import Passage
 from commands.polls.permissions import is_offered_ballot
 from commands.polls.schemas import Choice, OutcomeTone, PollState, PollSummary, Side
 from commands.polls.selectors.counts import count_votes_by_poll, make_turnout_rows
-from commands.polls.selectors.outcome import list_outcomes
+from commands.polls.selectors.outcome import get_outcomes_by_poll_id
 from commands.polls.selectors.own_vote import find_own_voter, get_own_voters, is_represented
 from commands.polls.selectors.reach import LiveTurnout
 from commands.polls.selectors.standing import get_standing
@@ -42,7 +42,6 @@ from commands.polls.views.standing import describe_standing
 from commands.polls.views.turnout import format_turnout
 from storage.members.references import StakeholderGroupIndex
 from storage.objections.objections import summarize_objections_by_poll
-from storage.polls import closed
 from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
@@ -77,8 +76,7 @@ def summarize_polls(ctx: Context, rows: list[Poll]) -> list[PollSummary]:
     """Convert polls for a list, without a statement for each."""
     groups = StakeholderGroupIndex(ctx)
     get_own_voters(ctx, rows)  # One statement for all summaries.
-    ended = closed.list_by_ids(ctx.tx, [poll.id for poll in rows if has_ended(poll)])
-    outcomes = list_outcomes(ctx.tx, ended, public=ctx.is_outsider)
+    outcomes = get_outcomes_by_poll_id(ctx.tx, rows, public=ctx.is_outsider)
     open_counts = count_votes_by_poll(
         ctx.tx, [poll for poll in rows if poll.state == PollStatus.OPEN and not poll.is_open_call]
     )
