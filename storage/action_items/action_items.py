@@ -157,18 +157,14 @@ def select_matching(
     return query
 
 
-def list_overdue(session: Session, group_id: int, now: datetime) -> list[ActionItem]:
-    """List all of a group's overdue action items, by due date."""
-    query = select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.due_at) <= now)
-    return list(session.exec(query.order_by(*BY_DUE_DATE)).unique())
+def list_due_by(session: Session, group_id: int, end: datetime) -> Sequence[ActionItem]:
+    """List a group's open action items that are due by a time, by due date. A digest's sections share one statement."""
 
+    def read() -> Sequence[ActionItem]:
+        query = select_in_state(group_id, ActionItemStatus.OPEN).where(col(ActionItem.due_at) <= end)
+        return session.exec(query.order_by(*BY_DUE_DATE)).unique().all()
 
-def list_due_between(session: Session, group_id: int, start: datetime, end: datetime) -> list[ActionItem]:
-    """List a group's open action items that are due after `start` and by `end`."""
-    query = select_in_state(group_id, ActionItemStatus.OPEN).where(
-        col(ActionItem.due_at) > start, col(ActionItem.due_at) <= end
-    )
-    return list(session.exec(query.order_by(*BY_DUE_DATE)).unique())
+    return session.read_once((list_due_by, group_id, end), read)
 
 
 def list_due_after(session: Session, group_id: int, since: datetime) -> list[ActionItem]:
