@@ -7,7 +7,7 @@ from functools import partial
 from bot.blocks import ButtonStyle
 from bot.dates.units import DAY
 from bot.domain.audit_chain import parse_facts
-from bot.domain.schemas import PAGE_SIZE, CursorPage, PersonRef, make_breaks
+from bot.domain.schemas import CursorPage, PersonRef, make_breaks
 from bot.framework.calls import button_for, by_number
 from bot.framework.permissions import can_use_command, list_allowed_actions, list_unavailable_actions
 from bot.framework.resources import Mutation, Query, make_action
@@ -56,9 +56,11 @@ def list_action_items(
         kept_number=filters.keep,
         order=filters.sort,
         after_number=filters.cursor,
-        limit=PAGE_SIZE + 1,
+        limit=ctx.page_size + 1,
     )
-    return CursorPage[schemas.ActionItem].from_items(_to_schemas(ctx, rows), lambda item: item.id.removeprefix("A-"))
+    return CursorPage[schemas.ActionItem].from_items(
+        _to_schemas(ctx, rows), lambda item: item.id.removeprefix("A-"), ctx.page_size
+    )
 
 
 def get_action_item(ctx: Context, command: commands.ShowActionItem) -> schemas.ActionItemDetails:

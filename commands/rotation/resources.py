@@ -5,7 +5,7 @@ from functools import partial
 
 from bot.blocks import Button
 from bot.dates.series import list_remaining_breaks
-from bot.domain.schemas import PAGE_SIZE, CursorPage, Filters, PersonRef, make_series_details
+from bot.domain.schemas import CursorPage, Filters, PersonRef, make_series_details
 from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.feature import passes_guard
@@ -75,8 +75,8 @@ def list_turns(ctx: Context, command: commands.ShowRotation, filters: Filters) -
     rows = turns.list_states_ending_after(ctx.tx, visible, ctx.visible_since)
     rest = list_after_cursor(rows, filters.cursor, lambda row: row[0])  # The cursor's turn may be cancelled by now.
     following = [number for number, state in rest if state != TurnStatus.CANCELLED]
-    items = _convert_turns(ctx, turns.list_by_numbers(ctx.tx, ctx.group.id, following[: PAGE_SIZE + 1]))
-    return CursorPage[schemas.Turn].from_items(items, lambda turn: turn.id.removeprefix("T-"))
+    items = _convert_turns(ctx, turns.list_by_numbers(ctx.tx, ctx.group.id, following[: ctx.page_size + 1]))
+    return CursorPage[schemas.Turn].from_items(items, lambda turn: turn.id.removeprefix("T-"), ctx.page_size)
 
 
 def get_turn(ctx: Context, command: commands.ShowRotation, key: schemas.TurnKey) -> schemas.Turn:

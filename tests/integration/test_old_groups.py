@@ -1,11 +1,11 @@
 """Menus, lists and reports read what they show, and not all that a group has ever stored."""
 
+from dataclasses import replace
 from datetime import timedelta
 
-import pytest
 import sqlalchemy as sa
 
-from commands.rotation import resources
+from bot.engine.queries import run_queries
 from storage import audit
 from storage.audit_kinds import PollAudit
 from storage.optional import reports
@@ -31,10 +31,10 @@ async def test_menu_of_records_reads_no_attendance_of_approved_minutes(world: Wo
     assert not [statement for statement in statements if "FROM attendance" in statement]
 
 
-async def test_page_of_turns_loads_only_its_own(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_page_of_turns_loads_only_its_own(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/rotation create "scribe" "every monday"')
-    monkeypatch.setattr(resources, "PAGE_SIZE", 1)
+    request = replace(ana.make_request("/rotation show"), arguments={"cursor": "2"})
     loaded = []
 
     def record(turn, _context):
@@ -42,7 +42,7 @@ async def test_page_of_turns_loads_only_its_own(world: World, monkeypatch: pytes
 
     sa.event.listen(Turn, "load", record)
     try:
-        await run_query(ana, "turns", cursor="2")
+        await run_queries(world.app.engine, request, ["turns"], page_size=1)
     finally:
         sa.event.remove(Turn, "load", record)
 

@@ -49,14 +49,16 @@ def list_decisions(
     ctx: Context, command: commands.ListDecisions, filters: DecisionFilters
 ) -> CursorPage[DecisionWithHistory]:
     """List decisions, newest first."""
-    rows = entities.search_decisions(ctx, filters.state, filters.search, PAGE_SIZE + 1, before_number=filters.cursor)
+    # A search looks only so far from each cursor, so with longer pages it would end sooner.
+    size = PAGE_SIZE if filters.search else ctx.page_size
+    rows = entities.search_decisions(ctx, filters.state, filters.search, size + 1, before_number=filters.cursor)
     listed = [row.decision for row in rows if row.decision]
     histories = {key: omit_private_events(ctx, events) for key, events in get_histories(ctx.tx, listed).items()}
     items = [
         DecisionWithHistory(**dict(item), history=_convert_history(ctx, histories[decision.id]))
         for decision, item in zip(listed, _make_list_items(ctx, rows), strict=True)
     ]
-    return CursorPage[DecisionWithHistory].from_items(items, lambda decision: decision.id.removeprefix("D-"))
+    return CursorPage[DecisionWithHistory].from_items(items, lambda decision: decision.id.removeprefix("D-"), size)
 
 
 def list_recent_decisions(ctx: Context, command: commands.ListDecisions) -> CursorPage[DecisionListItem]:

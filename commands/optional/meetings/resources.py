@@ -35,10 +35,10 @@ from storage.optional.meetings.meetings import Meeting, MeetingStatus, RsvpRespo
 def list_meetings(ctx: Context, command: commands.ListMeetings, filters: MeetingFilters) -> CursorPage[MeetingListItem]:
     """List meetings, the one that starts last first."""
     rows = meetings.search_meetings(
-        ctx.tx, ctx.group.id, ctx.visible_since, filters.state, filters.cursor, PAGE_SIZE + 1
+        ctx.tx, ctx.group.id, ctx.visible_since, filters.state, filters.cursor, ctx.page_size + 1
     )
     items = [_make_list_item(ctx, meeting) for meeting in rows]
-    return CursorPage[MeetingListItem].from_items(items, lambda item: item.id.removeprefix("M-"))
+    return CursorPage[MeetingListItem].from_items(items, lambda item: item.id.removeprefix("M-"), ctx.page_size)
 
 
 def list_upcoming_meetings(ctx: Context, command: commands.ListMeetings) -> schemas.UpcomingMeetings:

@@ -28,13 +28,15 @@ def list_polls(ctx: Context, command: ListPolls, filters: schemas.PollFilters) -
         ctx.tx,
         ctx.group.id,
         status,
-        PAGE_SIZE + 1,
+        ctx.page_size + 1,
         search=filters.search,
         since=ctx.visible_since,
         before_number=filters.cursor,
     )
     rows = [redact_for_caller(ctx, poll) for poll in rows]
-    return CursorPage[PollSummary].from_items(summarize_polls(ctx, rows), lambda poll: poll.id.removeprefix("P-"))
+    return CursorPage[PollSummary].from_items(
+        summarize_polls(ctx, rows), lambda poll: poll.id.removeprefix("P-"), ctx.page_size
+    )
 
 
 def list_open_polls(ctx: Context, command: ListPolls) -> CursorPage[schemas.OpenPollSummary]:

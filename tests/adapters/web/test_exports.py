@@ -81,6 +81,18 @@ async def test_meetings_and_requests_have_their_own_dates(site: Site, amina: Web
     assert request.items() <= combined[1].items()
 
 
+async def test_file_ends_at_its_limit_however_many_rows_it_reads_at_once(
+    site: Site, amina: WebClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(group_files, "MAX_EXPORT_PAGES_PER_LIST", 3)
+    ids = [f"A-{number}" for number in range(1, 3 * PAGE_SIZE + 2)]
+    for short_id in ids:
+        await site.world.get_actor("ana").send(f'/action add "Task {short_id.lower()}"')
+    *rows, notice = await read_rows(amina, "/harmattan/actions.csv?sort=id")
+    assert [row["id"] for row in rows] == ids[:-1]
+    assert [row["id"] for row in await read_rows(amina, notice["title"])] == ids[-1:]
+
+
 async def test_long_list_says_where_it_continues(site: Site, amina: WebClient, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(group_files, "MAX_EXPORT_PAGES_PER_LIST", 1)
     for number in range(PAGE_SIZE + 1):
