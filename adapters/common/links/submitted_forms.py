@@ -16,8 +16,9 @@ from adapters.common.links.claims import (
 from adapters.common.links.signing import BadSignatureError
 from bot.frozen import frozen
 
-_INVALID_ENCODING: Final = re.compile(rb"%(?![0-9A-Fa-f]{2})|[\x00- ]")
-"""Malformed escapes and raw control characters, which browsers never send in a form."""
+_MALFORMED_ESCAPE: Final = re.compile(rb"%(?![0-9A-Fa-f]{2})")
+_ALWAYS_ESCAPED: Final = bytes(range(ord(" ") + 1))
+"""Browsers never send these raw in a form. As an alternative in the pattern, they would make it ten times as slow."""
 _FILE_PREFIX: Final = "file-"
 """The prefix of a file input. The rest of its name is that of the field which the file fills."""
 
@@ -76,7 +77,7 @@ def _unquote_field(escaped: bytes) -> str:
     Raises:
         ValueError: The encoding is invalid.
     """
-    if _INVALID_ENCODING.search(escaped):
+    if _MALFORMED_ESCAPE.search(escaped) or escaped.translate(None, _ALWAYS_ESCAPED) != escaped:
         raise ValueError("invalid form encoding")
     return a2b_qp(escaped.replace(b"+", b" ").replace(b"=", b"=3D").replace(b"%", b"=")).decode()
 
