@@ -7,6 +7,7 @@ from bot.domain import audit_chain
 from bot.domain.audit_chain import AuditValue
 from bot.domain.polls.extra_texts import get_extra_texts
 from bot.domain.polls.results import PollResult, ResultRow
+from storage import publication
 from storage.charters.charters import PollCharter
 from storage.polls import agreements, personnel, voter_rolls
 from storage.polls.polls import Poll
@@ -30,7 +31,7 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
     }
     if poll.is_record:
         facts["agreed_on"] = poll.get_agreement().agreed_on.isoformat()
-    if poll.meeting_short_id:
+    if poll.meeting_short_id and not _is_meeting_unpublished(tx, poll):
         facts["meeting"] = poll.meeting_short_id
     if poll_charter.is_binding_on_poll:
         preset = poll_charter.charter.rules.preset
@@ -41,11 +42,22 @@ def make_poll_audit_facts(tx: UnitOfWork, poll: Poll, poll_charter: PollCharter)
 
 
 def make_voter_facts(tx: UnitOfWork, poll: Poll) -> dict[str, AuditValue]:
-    """Return who may vote in a poll that has just opened, as audit facts that only members may read."""
+    """Return who may vote in a new poll, and its meeting if that is private, as facts that only members may read."""
     facts: dict[str, AuditValue] = {"roll": _make_roll_facts(tx, poll)}
     if poll.is_record:
         facts["present"] = [*sorted(agreements.get_attendee_numbers(tx, poll.id))]
+    if poll.meeting_short_id and _is_meeting_unpublished(tx, poll):
+        facts["meeting"] = poll.meeting_short_id
     return facts
+
+
+def _is_meeting_unpublished(tx: UnitOfWork, poll: Poll) -> bool:
+    """Return whether naming a record's meeting would keep its entry, with its wording, out of the public log."""
+    public_from = tx.get_group(poll.group_id).public_from
+    if public_from is None or not poll.meeting_short_id:
+        return False
+    hidden = publication.get_unpublished_short_ids(tx, poll.group_id, public_from, [poll.meeting_short_id])
+    return poll.meeting_short_id in hidden
 
 
 def _make_roll_facts(tx: UnitOfWork, poll: Poll) -> list[AuditValue]:

@@ -1,6 +1,7 @@
 """Showing and verifying the audit log."""
 
 import json
+from datetime import datetime
 from functools import partial
 
 import pytest
@@ -151,6 +152,22 @@ async def test_decision_that_a_private_one_supersedes_does_not_name_it(world: Wo
     text = (await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/record.json")).text
 
     assert ('"D-2"' in text, '"D-3"' in text) == (True, False)
+    parse_audit_file(text)
+
+
+async def test_public_record_of_a_private_meeting_can_be_verified(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await ana.send("/group modules on:meetings")
+    await ana.send('/meet "Planned in private" "thursday 14:00"')
+    await publish_group(ana)
+    await ana.send('/meet "Planned in public" "friday 14:00"')
+    for question, start in (("Buy tea", "2026-12-03T14:05Z"), ("Buy cups", "2026-12-04T14:05Z")):
+        await world.advance_to(datetime.fromisoformat(start))
+        assert "in the minutes of" in (await ana.send(f'/agreed "{question}" today present:all')).text
+
+    text = (await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/record.json")).text
+
+    assert [word in text for word in ("Buy tea", "Buy cups", '"M-1"', '"meeting":"M-2"')] == [True, True, False, True]
     parse_audit_file(text)
 
 
