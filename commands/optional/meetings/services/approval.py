@@ -17,7 +17,6 @@ from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, 
 from commands.optional.meetings.selectors import minutes
 from commands.optional.meetings.selectors.approved_minutes import read_document
 from storage import audit, audit_queries
-from storage.decisions import decisions
 from storage.engine.scheduled_jobs import JobType
 from storage.members import people
 from storage.optional.audit_kinds import MeetingAudit
@@ -26,7 +25,6 @@ from storage.optional.meetings import minutes as approved_minutes
 from storage.optional.meetings.meetings import Meeting
 from storage.optional.meetings.minutes import ApprovedMinutes, MinutesCopy
 from storage.polls import personnel
-from storage.polls.polls import Poll
 from storage.services import contributions
 from storage.session import UnitOfWork
 
@@ -81,7 +79,9 @@ def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
         return
     placeholders = _make_poll_placeholders(tx, meeting.group_id)
     questions = [
-        stored_minutes.NamingQuestion(poll.number, _get_short_ids(tx, poll), personnel.compile_question_pattern(poll))
+        stored_minutes.NamingQuestion(
+            poll.number, personnel.get_question_short_ids(tx, poll), personnel.compile_question_pattern(poll)
+        )
         for poll in personnel.list_polls_about_people(tx, meeting.group_id)
         if poll.get_motion().audit_question
     ]
@@ -109,7 +109,7 @@ def erase_from_minutes(ctx: Context, event: ParticipantErasing) -> None:
         (short_id,): poll.audit_question
         for poll in about
         if poll.audit_question != poll.question
-        for short_id in _get_short_ids(ctx.tx, poll)
+        for short_id in personnel.get_question_short_ids(ctx.tx, poll)
     }
     for item in agenda_items.list_generated(ctx.tx, event.group_id) if questions else ():
         item.title = questions.get(item.short_ids, item.title)
@@ -124,11 +124,6 @@ def erase_from_minutes(ctx: Context, event: ParticipantErasing) -> None:
     }
     erased.update(make_placeholder(QUESTION_FIELD, poll.number) for poll in about)
     approved_minutes.erase_copies(ctx.tx, [key for key, names in copies.items() if not erased.isdisjoint(names)])
-
-
-def _get_short_ids(tx: UnitOfWork, poll: Poll) -> set[str]:
-    """Return the short ids under which minutes quote a poll's question: its own, and that of its decision."""
-    return {each.short_id for each in (poll, decisions.find_for_poll(tx, poll.id)) if each}
 
 
 def _format_exact_text(tx: UnitOfWork, meeting: Meeting, document: MinutesDocument) -> str:
