@@ -32,6 +32,19 @@ _HAS_NAME_LIKE = col(Participant.normalized_name).like(sa.bindparam("pattern"))
 _HAS_NAME_BUT_NO_ACCOUNT = _HAS_NAME & ~HAS_ACCOUNT_CONDITION.where(
     col(Account.ref).like(sa.bindparam("pattern", type_=sa.String))
 )
+_GROUP_ID = sa.bindparam("group_id", type_=sa.Integer)
+_MENTIONED_PERSON = (
+    sa.select(select_name_in_group(_GROUP_ID), col(Account.person_id), col(Membership.id))
+    .join_from(Account, Person)
+    .outerjoin(
+        Membership,
+        (col(Membership.person_id) == Account.person_id)
+        & (col(Membership.group_id) == _GROUP_ID)
+        & MEMBERSHIP_NOT_ENDED_CONDITION,
+    )
+    .where(col(Account.ref) == sa.bindparam("mention"))
+)
+"""Built once, because a list of attendees runs it for each mention."""
 
 
 def list_matching_people(
@@ -65,18 +78,8 @@ def list_matching_people(
 def _list_mentioned(
     session: Session, group_id: int | None, text: str, mention: AccountRef, *, members_only: bool
 ) -> list[PersonMatch]:
-    is_member = (
-        (col(Membership.person_id) == Account.person_id)
-        & (col(Membership.group_id) == group_id)
-        & MEMBERSHIP_NOT_ENDED_CONDITION
-    )
-    query = (
-        select(select_name_in_group(group_id), Account.person_id, Membership.id)
-        .join_from(Account, Person)
-        .outerjoin(Membership, is_member)
-        .where(Account.ref == mention)
-    )
-    name, person_id, membership_id = session.exec(query).first() or (mention.user, None, None)
+    rows = session.read_all(_MENTIONED_PERSON, group_id=group_id, mention=mention)
+    name, person_id, membership_id = rows[0] if rows else (mention.user, None, None)
     if members_only and membership_id is None:  # They may take part by email.
         typed = normalize_name(text.removeprefix("@").replace("-", " "))
         pattern = f"{mention.platform}:%"
