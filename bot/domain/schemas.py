@@ -154,7 +154,7 @@ class CursorPage[S: Schema](Schema, use_attribute_docstrings=False):
     next_cursor: str | None = Field(description="The value of `cursor` for the next page, or null on the last page.")
 
     @classmethod
-    def from_items(cls, items: Sequence[S], get_cursor: Callable[[S], object], size: int = PAGE_SIZE) -> Self:
+    def from_items(cls, items: Sequence[S], get_cursor: Callable[[S], object], size: int) -> Self:
         """Build a page from items that were read with a limit of `size + 1`."""
         next_cursor = str(get_cursor(items[size - 1])) if len(items) > size else None
         return cls(items=list(items[:size]), next_cursor=next_cursor)

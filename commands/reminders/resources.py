@@ -27,7 +27,7 @@ def list_reminders(ctx: Context, command: commands.ListReminders, filters: Filte
         ctx.tx, ctx.group.id, ctx.membership.participant_number, filters.cursor, PAGE_SIZE + 1
     )
     return CursorPage[schemas.Reminder].from_items(
-        [_to_schema(ctx, row) for row in rows], lambda item: item.id.removeprefix("N-")
+        [_to_schema(ctx, row) for row in rows], lambda item: item.id.removeprefix("N-"), PAGE_SIZE
     )
 
 

@@ -33,7 +33,7 @@ def list_entries(ctx: Context, command: ShowAuditLog, filters: schemas.AuditFilt
     rows = audit_queries.list_latest_entries(
         ctx.tx, ctx.group.id, filters.search.strip().upper(), filters.cursor or 2**31 - 1, PAGE_SIZE + 1
     )
-    return CursorPage[AuditEntry].from_items(_to_schemas(ctx, rows), lambda entry: entry.id)
+    return CursorPage[AuditEntry].from_items(_to_schemas(ctx, rows), lambda entry: entry.id, PAGE_SIZE)
 
 
 def get_verification(

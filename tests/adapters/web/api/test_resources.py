@@ -244,8 +244,7 @@ async def test_new_item_shifts_no_page(site: Site, client: ApiClient) -> None:
 
 
 async def test_new_reminder_shifts_no_page(site: Site, client: ApiClient, monkeypatch: pytest.MonkeyPatch) -> None:
-    for module in ("bot.domain.schemas", "commands.reminders.resources"):  # The quota is lower than a page.
-        monkeypatch.setattr(f"{module}.PAGE_SIZE", 2)
+    monkeypatch.setattr("commands.reminders.resources.PAGE_SIZE", 2)  # The quota is lower than a page.
     for text in TEAS:
         await client.post("reminders", {"text": text, "when": TIMES[1]})
     first = await client.get("reminders")
