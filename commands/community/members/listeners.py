@@ -49,8 +49,12 @@ def apply_passed_recall(ctx: Context, event: BindingPollEnded) -> None:
 
 @contextmanager
 def around_undo(ctx: Context, restoration: Restoration) -> Iterator[None]:
-    """Name the members whose absences are deleted or brought back."""
+    """Name the members whose absences are deleted or brought back, and who could inherit their duties."""
     ids = restoration.change.list_row_keys(Absence, "id")
     former_ids = absences.list_person_ids(ctx.tx, ids)
     yield
-    restoration.confine(Absence, person_ids=(*former_ids, *absences.list_person_ids(ctx.tx, ids)))
+    person_ids = {*former_ids, *absences.list_person_ids(ctx.tx, ids)}
+    facilitator_ids = {each.person_id for each in memberships.list_facilitators(ctx.tx, ctx.group.id)} if ids else set()
+    if not person_ids.isdisjoint(facilitator_ids):
+        person_ids |= facilitator_ids
+    restoration.confine(Absence, person_ids=person_ids)

@@ -59,8 +59,7 @@ def request_determination(ctx: Context, poll: Poll) -> None:
     """Ask those who should determine a poll's outcome now, and everybody who may at the deadline."""
     due_at = outcomes.compute_deadline(ctx.now, DEFAULT_DETERMINATION_AND_APPEAL_TIME_LIMIT)
     pending_outcomes.mark_pending(ctx.tx, poll.id, poll.group_id, ctx.now, due_at)
-    for membership in determination.list_outcome_determiners(ctx.tx, poll):
-        planner_jobs.schedule_notification_planning(ctx.tx, membership.person_id, ctx.now)
+    planner_jobs.schedule_facilitator_notification_planning(ctx.tx, poll.group_id, ctx.now)
     NOTIFY_FACILITATORS_JOB.schedule(ctx.tx, poll, due_at)
 
 

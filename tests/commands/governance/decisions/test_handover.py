@@ -98,3 +98,72 @@ async def test_other_facilitator_is_asked_for_the_outcome_when_the_proposer_is_d
     results = (await ana.send("/member role @cleo member"), await world.advance(days=1))
 
     assert sum("Determine outcome" in text for result in results for text in result.list_dms("ben")) == 1
+
+
+def count_messages(name: str, text: str, *results: InteractionResult) -> int:
+    return sum(text in message for result in results for message in result.list_dms(name))
+
+
+async def close_poll_while_ben_is_away(world: World, until: str) -> InteractionResult:
+    """Close Ben's poll on 15 December. He facilitates, and Ana coordinates."""
+    ana, ben, _, dan = await create_group(world, charter=IETF)
+    await ana.send("/member role @ben facilitator")
+    await ben.send('/poll "Publish?" closes:"in 14 days"')
+    for voter in (ana, dan):
+        await voter.send("/vote P-1 live")
+    await ben.send(f'/away until:"{until}"')
+    return await world.advance(days=15)
+
+
+async def test_coordinator_is_asked_for_the_outcome_when_the_facilitator_stays_away(world: World) -> None:
+    assert not count_messages("ana", "Determine outcome", await close_poll_while_ben_is_away(world, "17 december"))
+
+    results = (await world.get_actor("ben").send('/away until:"31 january"'), await world.advance(days=1))
+
+    assert count_messages("ana", "Determine outcome", *results) == 1
+
+
+async def test_coordinator_is_asked_for_the_outcome_when_the_facilitators_return_is_undone(world: World) -> None:
+    await close_poll_while_ben_is_away(world, "17 december")
+    await world.advance(hours=10)  # It is evening, so Ana's message waits.
+    ben = world.get_actor("ben")
+    await ben.send('/away until:"31 january"')
+    await ben.send('/away until:"18 december"')
+    await world.advance(minutes=30)
+
+    results = (await ben.click("Undo"), await world.advance(days=1))
+
+    assert count_messages("ana", "Determine outcome", *results) == 1
+
+
+async def open_poll_without_ana(world: World) -> None:
+    """Open the poll of Cleo, a facilitator. Ana has recused herself."""
+    ana, _, cleo, dan = await create_group(world, charter=IETF)
+    await ana.send("/member role @cleo facilitator")
+    await cleo.send('/poll "Publish?" closes:"in 14 days"')
+    await dan.send("/vote P-1 live")
+    await ana.send("/poll recuse P-1 confirmed:yes")
+
+
+async def test_coordinator_is_told_when_nobody_can_determine_an_outcome(world: World) -> None:
+    await open_poll_without_ana(world)
+    await world.get_actor("cleo").send("/member resign")
+
+    assert len(list_requests(await world.advance(days=16))) == 1
+
+
+async def test_coordinator_is_told_when_the_last_neutral_facilitator_becomes_a_party(world: World) -> None:
+    await open_poll_without_ana(world)
+    ana, ben, cleo, dan = world.get_actors("ana", "ben", "cleo", "dan")
+    await ana.send("/member role @ben facilitator")
+    await world.advance(days=14)
+    await cleo.send('/outcome P-1 rough "Nobody objects."')
+    await dan.send('/outcome P-1 challenge "It has no author."')
+    await cleo.send('/decision respond D-1 "It has one."')
+    await dan.send('/outcome P-1 appeal "Wait."')
+    assert not list_requests(await world.advance(days=1))
+
+    results = (await ben.send('/outcome P-1 challenge "It is too long."'), await world.advance(days=1))
+
+    assert "Appoint facilitator" in (await ana.send("/inbox")).text
+    assert len(list_requests(*results)) == 1
