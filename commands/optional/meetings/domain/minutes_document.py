@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
+from difflib import SequenceMatcher
 from enum import StrEnum
 from typing import Final
 
@@ -110,14 +111,27 @@ class MinutesDocument:
         )
         return replace(self, sections=tuple(sections))
 
-    def omit_comments(self, texts: Collection[str], wordless_lines: Collection[LazyText]) -> MinutesDocument:
-        """Return a copy without the `wordless_lines`, and those that give a text as a comment or a response to one."""
+    def omit_comments(
+        self, texts: Collection[str], wordless_lines: Collection[LazyText], draft: MinutesDocument
+    ) -> MinutesDocument:
+        """Return a copy without the `wordless_lines`, and those that give a text as a comment or a response to one.
+
+        A line such as "Response from Ana: Noted" does not say which comment it is about. It stays where the same
+        section of today's `draft` has it too, because a draft lacks hidden comments.
+        """
         quoted = [*map(format_text_or_erased_placeholder, texts)]
 
-        def is_kept(line: LazyText) -> bool:
-            return line.args.get("title") not in quoted and line not in wordless_lines
+        def list_kept(section: Section) -> list[LazyText]:
+            current = [line for each in draft.sections if each.heading == section.heading for line in each.lines]
+            matcher = SequenceMatcher(None, section.lines, current, autojunk=False)
+            shared = {start + offset for start, _, size in matcher.get_matching_blocks() for offset in range(size)}
+            return [
+                line
+                for index, line in enumerate(section.lines)
+                if index in shared or (line.args.get("title") not in quoted and line not in wordless_lines)
+            ]
 
-        sections = (replace(section, lines=tuple(filter(is_kept, section.lines))) for section in self.sections)
+        sections = (replace(section, lines=tuple(list_kept(section))) for section in self.sections)
         return replace(self, sections=tuple(sections))
 
 

@@ -12,7 +12,7 @@ from commands.common.context import Context
 from commands.governance.decisions.selectors.history import list_events_after
 from commands.governance.decisions.views.history import format_event, format_event_label
 from commands.governance.objections.views.history import format_wordless_minutes_line
-from commands.optional.meetings.domain.minutes_document import MinutesDocument, format_heading
+from commands.optional.meetings.domain.minutes_document import MinutesDocument, format_heading, spell_out_dates
 from commands.optional.meetings.domain.stored_minutes import (
     PARTICIPANT_FIELD,
     PLACEHOLDER_PREFIX,
@@ -20,7 +20,7 @@ from commands.optional.meetings.domain.stored_minutes import (
     deserialize_minutes,
 )
 from commands.optional.meetings.views import cards
-from commands.optional.meetings.views.minutes_text import ApprovedVersion
+from commands.optional.meetings.views.minutes_text import ApprovedVersion, MinutesView
 from storage import audit_queries
 from storage.objections import comments
 from storage.objections.history import EVENT_KINDS, ObjectionEventKind
@@ -31,13 +31,14 @@ from storage.polls import polls
 from storage.session import UnitOfWork
 
 
-def find_approved_version(ctx: Context, meeting: Meeting) -> ApprovedVersion | None:
-    """Return a meeting's approved minutes as the caller may see them, or None for a draft.
+def find_approved_version(ctx: Context, draft: MinutesView) -> ApprovedVersion | None:
+    """Return the approved version of some minutes as the caller may see it, or None if there is none.
 
     Once the wording of a poll is hidden, outsiders get neither the lines that quote it nor the exact copy. A hidden
     comment is kept from members too. That is decided at each reading, so it also holds for what was hidden under an
     earlier release, and ends when the hiding is undone.
     """
+    meeting = draft.meeting
     stored = stored_minutes.find_minutes(ctx.tx, meeting.id) if meeting.approved_at else None
     if stored is None:
         return None
@@ -45,15 +46,16 @@ def find_approved_version(ctx: Context, meeting: Meeting) -> ApprovedVersion | N
     document = read_document(ctx.tx, meeting, stored.public_text if is_public else stored.text)
     is_hidden = cache(lambda short_id: not visibility.is_short_id_visible(ctx, short_id))
     visible = document.omit_entities(is_hidden, format_heading(cards.HIDDEN_AGENDA_ITEM_PLACEHOLDER))
-    visible = _omit_hidden_comments(ctx.tx, meeting, visible)
+    visible = _omit_hidden_comments(ctx.tx, draft, visible)
     if visible != document:
         return ApprovedVersion(visible, is_erased=True)
     copy = ctx.tx.get(stored_minutes.MinutesCopy, (meeting.id, is_public))
     return ApprovedVersion(document, copy.text, is_erased=not copy.text) if copy else ApprovedVersion(document)
 
 
-def _omit_hidden_comments(tx: UnitOfWork, meeting: Meeting, document: MinutesDocument) -> MinutesDocument:
+def _omit_hidden_comments(tx: UnitOfWork, draft: MinutesView, document: MinutesDocument) -> MinutesDocument:
     """Leave out the words of the comments that have been hidden, and the lines that only name their authors."""
+    meeting = draft.meeting
     assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
     assert meeting.ended_seq is not None, "only the minutes of an ended meeting are approved"
     acts = comments.list_hidden_acts(tx, meeting.group_id, meeting.began_seq, meeting.ended_seq)
@@ -71,7 +73,7 @@ def _omit_hidden_comments(tx: UnitOfWork, meeting: Meeting, document: MinutesDoc
         if approval and (comment.ruling_seq or 0) > approval.seq
     ]
     texts = comments.get_hidden_texts(tx, meeting.group_id, meeting.began_seq, meeting.ended_seq)
-    return document.omit_comments(texts, lines)
+    return document.omit_comments(texts, lines, draft.make_document().map_texts(spell_out_dates))
 
 
 def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocument:

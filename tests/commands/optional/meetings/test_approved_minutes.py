@@ -267,3 +267,35 @@ async def test_name_that_an_older_release_erased_leaves_a_recalls_question(
         assert "Should participant 4 replace ana as coordinator?" in text
         assert "Should tea replace milk as coordinator?" in text
         assert not re.search(r"\bdan\b", text)
+
+
+@pytest.mark.parametrize("has_items", [False, True])
+async def test_hiding_a_comment_keeps_equal_lines_about_other_comments(world: World, *, has_items: bool) -> None:
+    ana, *_ = await create_group(world)
+    await publish_group(ana)
+    zora = world.get_actor("zora")
+    await ana.send('/meet "Council" "in 1 hour"')
+    for title in ("The report", "The budget"):
+        await ana.send(f'/call "{title}" asks:comments closes:"in 9 days"')
+        if has_items:
+            await ana.send(f'/agenda add M-1 "About {title}"')
+    await world.advance(minutes=65)
+    for number in (1, 2):
+        await zora.send(f'/objection raise P-{number} text:"Words {number}"')
+        await ana.send(f'/objection respond O-{number} "Noted" resolution:unchanged')
+        await zora.send(f"/objection withdraw O-{number} confirmed:yes")
+        if has_items and number == 1:
+            await ana.send("/agenda next")
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    before = (await ana.send("/meeting show M-1 text")).text
+    assert [before.count(line) for line in ("Noted", "Withdrawn by zora")] == [2, 2]
+
+    await ana.send('/comment hide O-1 "Libel" confirmed:yes')
+
+    page = await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/M-1")
+    shown = page.visible_text.partition("Adjourned")[0]  # The text to copy follows.
+    for minutes in ((await ana.send("/meeting show M-1 text")).text, shown):
+        assert [minutes.count(line) for line in ("Words 1", "Words 2", "Noted", "Withdrawn by zora")] == [0, 1, 1, 1]
+        if has_items:
+            assert minutes.rindex("About The budget") < minutes.index("Noted") < minutes.index("Withdrawn by zora")
