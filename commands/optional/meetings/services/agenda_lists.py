@@ -1,5 +1,11 @@
 """Putting the items of a meeting on its series' list, and deciding what becomes of that list."""
 
+from dataclasses import replace
+from typing import Final
+
+from bot.framework.events import ParticipantErasing
+from bot.i18n import Text
+from bot.rendering.reply_json import serialize_text
 from commands.common.context import Context
 from commands.optional.meetings.domain import agenda_lists
 from commands.optional.meetings.selectors.agenda_lists import (
@@ -8,13 +14,22 @@ from commands.optional.meetings.selectors.agenda_lists import (
     list_planned,
     list_waiting_in_series,
 )
-from storage import audit
+from storage import audit, audit_queries
+from storage.account import change_notices
+from storage.audit_kinds import MemberAudit
 from storage.engine import outbox
+from storage.members import memberships, people
 from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import agenda_items, meetings
 from storage.optional.meetings.agenda_items import AgendaItem
 from storage.optional.meetings.meetings import Meeting
+from storage.services import contributions
 from storage.session import UnitOfWork
+
+_ITEMS_ERASED: Final = Text(
+    "The standing and postponed agenda items that this person wrote were erased too. Check the next agenda, and add"
+    " again whatever you still need."
+)
 
 
 def release_items(tx: UnitOfWork, meeting: Meeting) -> None:
@@ -56,6 +71,30 @@ def settle_list(ctx: Context, meeting: Meeting, *, keeps_items: bool) -> None:
             item.from_meeting = None if successor else meeting
     if items:
         refresh_agendas(ctx.tx, meeting.group_id)
+
+
+def report_erased_items(ctx: Context, event: ParticipantErasing) -> None:
+    """Tell the facilitators if waiting items leave the agendas, because their text is about to be erased."""
+    tx, group_id = ctx.tx, event.group_id
+    if not (waiting := agenda_items.list_waiting(tx, group_id)):
+        return
+    refresh_agendas(tx, group_id)
+    values = contributions.iter_participant_values(tx, group_id, event.participant_number)
+    erased_seqs = {value.seq for value in values if value.field == "text"}
+    origins = [item.template or item.from_meeting for item in waiting if item.text_seq in erased_seqs]
+    # A closed group has no entry, and nobody to tell.
+    entry = audit_queries.find_latest_of_kind(tx, group_id, f"#{event.participant_number}", MemberAudit.ERASED)
+    if not (origins and entry):
+        return
+    group = people.get_group(tx, group_id)
+    change_notices.add_change_notice(
+        replace(ctx, group_or_none=group),
+        entry.seq,
+        ", ".join(dict.fromkeys(origin.title or group.name for origin in origins if origin)),
+        (member.person_id for member in memberships.list_facilitators(tx, group_id)),
+        headline=serialize_text(_ITEMS_ERASED),
+        includes_caller=True,
+    )
 
 
 def log_change(

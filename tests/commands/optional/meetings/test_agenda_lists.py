@@ -358,3 +358,21 @@ async def test_duration_and_later_day_have_their_own_words(ana: Actor, language:
     assert "25" in agenda
     assert f"{duration}:" not in agenda
     assert "17" in (await ana.send(f'/agenda postpone M-1 "Budget" {day}:2026-12-17')).text
+
+
+@pytest.mark.postgres
+async def test_facilitators_are_told_when_an_erasure_takes_a_standing_item(
+    world: World, ana: Actor, ben: Actor
+) -> None:
+    await ben.send('/agenda add M-1 "News" standing:yes')
+    await ana.send('/agenda add M-2 "Apologies" standing:yes')
+    await world.get_actor("cleo").send("/privacy erase confirmed:yes")
+    assert "agenda items" not in (await ana.send("/inbox")).text
+
+    results = (await ben.send("/privacy erase confirmed:yes"), await world.advance(days=1))
+
+    (message,) = (text for result in results for text in result.list_dms("ana") if "agenda items" in text)
+    notice = message[message.index("Main call") : message.index("still need")]
+    assert [word in notice for word in ("ben", "News", "Apologies")] == [False] * 3
+    assert "agenda items" not in (await world.get_actor("dan").send("/inbox")).text
+    await assert_verified(world)
