@@ -113,3 +113,20 @@ async def test_a_program_proposes_a_kind_of_decision(site: Site) -> None:
     await ana.send(f"/vote {poll['id']} yes")
     await site.world.advance(days=15)
     assert [kind["name"] for kind in (await client.get("rules"))["kinds"]] == ["Late change"]
+
+
+async def test_page_tells_a_delegate_under_a_new_name_how_to_get_the_seat(site: Site) -> None:
+    ana = await create_web_group(site)
+    amina = await add_web_member(site)
+    await ana.send('/member role "Amina Diallo" observer')
+    for line in (*SETUP[:2], "member add @ivo affiliation:Certa", 'poll "First?" "in 8 days"', "vote P-1 yes"):
+        await ana.send(f"/{line}")
+    await site.world.get_actor("ivo").send("/vote P-1 yes")
+    await site.world.advance(days=21)
+    await ana.send('/poll "Adopt?"')
+    await ana.send("/member add @ivo affiliation:Certus")
+
+    await ana.send('/member add "Amina Diallo" affiliation:Certus')
+    await ana.send('/member role "Amina Diallo" member')
+
+    assert "If Certus is the new name of Certa" in (await amina.get("/harmattan/P-2")).visible_text

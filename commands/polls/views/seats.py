@@ -140,3 +140,15 @@ def format_presence(seats: int, total: int, people: int, *, are_organizations: b
             people=count,
         )
     )
+
+
+def format_renamed_seat_advice(poll: Poll, renamed: Delegate) -> Text:
+    """Say how a new delegate can reach a seat whose delegates have changed their organisation."""
+    return Text(
+        "{id} has no seat for {organisation}, because it uses the names from when it opened. If {organisation} is the"
+        " new name of {earlier}, a coordinator can give the new delegate that seat by changing their organisation to"
+        " {earlier}, and then back.",
+        id=poll.short_id,
+        organisation=renamed.current_organization,
+        earlier=renamed.organization,
+    )

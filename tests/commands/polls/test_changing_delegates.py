@@ -100,6 +100,28 @@ async def test_a_colleague_at_her_new_employer_cannot_cast_a_sole_delegates_old_
     await world.get_actor("bea").send("/vote P-2 no", expect="refusal")
 
 
+@pytest.mark.postgres
+@pytest.mark.parametrize(("settings", "choice"), [("", "no"), ("votes:secret", "no"), ("method:consensus", "agree")])
+async def test_a_delegate_under_a_new_name_is_told_how_to_get_the_seat(
+    world: World, settings: str, choice: str
+) -> None:
+    ana, *_ = await create_forum(world)
+    finn, hint = world.get_actor("finn"), "If Fjord Marine is the new name of Fjord"
+    await ana.send(f'/poll "Adopt?" "in 3 days" binding:yes {settings}')
+    await ana.send('/member add @farah affiliation:"Fjord Marine"')
+    await ana.send("/member add @ben affiliation:Birch")  # Ada is still at Benco, so he has only changed jobs.
+    for line in ("@bea affiliation:Birch", "@pat affiliation:Pine", "@gus affiliation:Globex"):
+        assert "new name" not in (await ana.send(f"/member add {line}")).text
+    assert "new name" not in (await world.get_actor("pat").send(f"/vote P-2 {choice}", expect="refusal")).text
+
+    assert hint in (await ana.send('/member add @finn affiliation:"Fjord Marine"')).text
+    assert hint in (await finn.send(f"/vote P-2 {choice}", expect="refusal")).text
+
+    for name in ("Fjord", "Fjord Marine"):
+        await ana.send(f'/member add @finn affiliation:"{name}"')
+    assert "for Fjord" in (await finn.send(f"/vote P-2 {choice}")).text
+
+
 async def test_a_new_delegate_reaches_a_renamed_seat_through_its_old_name(world: World) -> None:
     ana, *_ = await create_forum(world)
     await ana.send('/poll "Adopt?" "in 3 days"')
