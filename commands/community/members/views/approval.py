@@ -66,17 +66,17 @@ def make_join_request_item(
         facts.append(Text("{text}.", text=StakeholderName(capitalize_first(member.stakeholder))))
     if member.affiliation:
         facts.append(Text("Organisation: {organisation}.", organisation=member.affiliation))
-    elif has_seats and member.is_pending_approval and member.has_vote:
+    if address:
+        facts.append(Text("Email: {address}.", address=address))
+    if related_count > 1:
+        facts.append(Text("{n} requests to join were sent from the same network today.", n=related_count))
+    if has_seats and member.is_pending_approval and member.has_vote and not member.affiliation:
         facts.append(
             Text(
                 "Without an organisation, they would have a vote of their own. To set one, use {add}",
                 add=Code("/member add"),
             )
         )
-    if address:
-        facts.append(Text("Email: {address}.", address=address))
-    if related_count > 1:
-        facts.append(Text("{n} requests to join were sent from the same network today.", n=related_count))
     decline_button = button_for(
         Text("Decline request"),
         partial(ApproveMember, who=by_number(member.participant_number), decline=True),
