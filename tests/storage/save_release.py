@@ -1,6 +1,7 @@
-"""Save the group of `harbour.play` as this version stores it: `python -m tests.storage.save_release`.
+"""Save two groups as this version stores them: `python -m tests.storage.save_release`.
 
-The files go to `tests/data/VERSION/harbour`, where test_saved_group.py finds them. Never change those of a release.
+Never change the files of a release. The group of `estuary.play` goes to `tests/data/VERSION/estuary/database.json`.
+That of `harbour.play` goes to `tests/data/VERSION/harbour`, where test_saved_group.py finds these files:
 
 - `database.json` gives each table's columns, and then its rows. `backup.db.xz` is a backup of the same moment.
 - `export.db.xz` was made at the script's line "# Export".
@@ -33,10 +34,10 @@ from tests.adapters.email.imap_server import open_reply_mailbox
 from tests.support.harness import World
 from tests.support.scenarios.web_sessions import sign_in
 from tests.support.web.api_client import ApiClient, create_api_client
-from tests.support.web.site import SECRET, Site, get_email_link
+from tests.support.web.site import SECRET, Site, get_email_link, open_site
 
 SCRIPT = Path(__file__).with_name("harbour.play")
-FOLDER = Path(__file__).parents[1] / "data" / __version__ / "harbour"
+FOLDER = Path(__file__).parents[1] / "data" / __version__
 _PARTS_BY_LIST = {
     "actions": [""],
     "decisions": [""],
@@ -137,8 +138,8 @@ async def live_and_record(url: str, export_file: Path) -> tuple[dict[str, Any], 
     return sent, read
 
 
-def save_group(folder: Path) -> None:
-    """Write the files into a new folder."""
+def save_harbour(folder: Path) -> None:
+    """Write the files of Harbour into a new folder."""
     with TemporaryDirectory() as temporary:
         file, backup, export = (Path(temporary, f"{name}.db") for name in ("convenor", "backup", "export"))
         url = f"sqlite:///{file}"
@@ -152,8 +153,23 @@ def save_group(folder: Path) -> None:
             (folder / f"{copy.name}.xz").write_bytes(lzma.compress(copy.read_bytes()))
 
 
+async def live(url: str, script: str) -> None:
+    async with open_site(url) as site:
+        await play(site, script)
+
+
+def save_estuary(folder: Path) -> None:
+    """Write the rows of Estuary into a new folder."""
+    with TemporaryDirectory() as temporary:
+        file = Path(temporary, "convenor.db")
+        asyncio.run(live(f"sqlite:///{file}", SCRIPT.with_name("estuary.play").read_text(encoding="utf-8")))
+        folder.mkdir(parents=True)
+        (folder / "database.json").write_text(dump_rows(file))
+
+
 if __name__ == "__main__":
     if FOLDER.exists():
         sys.exit(f"{FOLDER} exists. Set the new version first, or delete the folder if {__version__} is not released.")
-    save_group(FOLDER)
+    save_harbour(FOLDER / "harbour")
+    save_estuary(FOLDER / "estuary")
     sys.stdout.write(f"Saved {FOLDER}\n")

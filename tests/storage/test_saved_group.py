@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from packaging.version import Version
 from sqlmodel import select
 
 from bot.domain.audit_chain import hash_entry
@@ -36,7 +37,7 @@ pytestmark = pytest.mark.parametrize(
 MAY_DIFFER = re.compile(r"label|explanation|summary|privacy_|[._]actions\.|M-3\.minutes|M-2\.minutes\.text")
 """The API's fields that have wording or offered commands, the empty draft of some minutes, and another as text."""
 NEW_AGENDAS = re.compile(r"M-[13]\.agenda\.length|M-4\.agenda\.[1-5]\.")
-"""Held meetings now give their agendas. In that of M-4, an overdue task has joined "Open tasks", after the polls."""
+"""Since 0.9.0, held meetings give their agendas. In that of M-4, an overdue task has joined "Open tasks"."""
 FOLLOWING_WEEK = """
 ben: /objection respond O-2 "Small boats are exempt." changes
 eve: /objection withdraw O-2
@@ -121,7 +122,7 @@ async def list_changes(site: Site, saved: dict[str, Any]) -> list[str]:
         changes += [
             f"{field}: {value!r} -> {now.get(field, 'missing')!r}"
             for field, value in iter_values(before, path)
-            if now.get(field, ...) != value and not (MAY_DIFFER.search(field) or NEW_AGENDAS.search(field))
+            if now.get(field, ...) != value and not MAY_DIFFER.search(field)
         ]
     return changes
 
@@ -144,16 +145,22 @@ async def assert_life_goes_on(site: Site, saved: dict[str, Any]) -> None:
 
 
 @pytest.mark.ci
-async def test_upgrade_changes_nothing_that_was_read_or_sent(upgraded: ReplyMailbox, saved: dict[str, Any]) -> None:
+async def test_upgrade_changes_nothing_that_was_read_or_sent(
+    folder: Path, upgraded: ReplyMailbox, saved: dict[str, Any]
+) -> None:
     site, browser = upgraded.site, upgraded.site.make_client()
     assert not (await site.world.advance(seconds=0)).posts
     assert not site.mail_server.take_emails()
-    assert await list_changes(site, saved) == []
-    planned = await read_api(site.world, ApiClient(browser, saved["api_token"]), "meetings/M-4")
-    first, _, *polls, last = (item["title"] for item in saved["api"]["meetings/M-4"]["agenda"])
-    assert [item["title"] for item in planned["agenda"]] == [first, *polls, "Open tasks", last]
+    changes = await list_changes(site, saved)
+    if Version(folder.parent.name) < Version("0.9.0"):
+        changes = [change for change in changes if not NEW_AGENDAS.search(change.partition(": ")[0])]
+        planned = await read_api(site.world, ApiClient(browser, saved["api_token"]), "meetings/M-4")
+        first, _, *polls, last = (item["title"] for item in saved["api"]["meetings/M-4"]["agenda"])
+        assert [item["title"] for item in planned["agenda"]] == [first, *polls, "Open tasks", last]
+    assert changes == []
     minutes_hash = hash_entry(saved["api"]["meetings/M-1"]["minutes"]["text"])
-    assert await list_audit_facts(site.world, "meeting.minutes_approved") == [{"sha256": minutes_hash}]
+    (approval,) = await list_audit_facts(site.world, "meeting.minutes_approved")
+    assert approval["sha256"] == minutes_hash
     older = parse_audit_file(saved["log"])
     log = parse_audit_file((await browser.get("/harbour/record.json")).text)
     assert compare_with_older_log(log, older) == len(older.chain_hashes)
