@@ -2,7 +2,6 @@
 
 import re
 import unicodedata
-from collections.abc import Callable, Iterable
 from functools import lru_cache
 from typing import Final
 
@@ -129,14 +128,6 @@ def _replace_confusable(character: str) -> str:
         if re.fullmatch("[A-Za-z]", latin):
             return latin
     return normalize_confusables(plain.lower(), digit_policy="tr39")
-
-
-def filter_matches[V](
-    items: Iterable[V], query: str, predicate: Callable[[V], bool], get_text: Callable[[V], str]
-) -> list[V]:
-    """List the items that satisfy `predicate` and whose text contains `query`, ignoring case and accents."""
-    normalized = normalize_name(query)
-    return [item for item in items if normalized in normalize_name(get_text(item)) and predicate(item)]
 
 
 def normalize_term(term: str) -> str:

@@ -7,9 +7,10 @@ from bot.errors import not_found_error
 from bot.framework.calls import button_for
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text, verbatim_text
-from bot.normalize import filter_matches, normalize_name
+from bot.normalize import normalize_name
 from commands.common.context import Context
 from commands.integrations.tokens.commands import ListTokens
+from storage.db.normalize import filter_matches
 from storage.integrations import tokens
 from storage.integrations.tokens import ApiToken
 

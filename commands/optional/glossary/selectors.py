@@ -8,9 +8,10 @@ from bot.framework.calls import button_for
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text, verbatim_text
-from bot.normalize import contains_words, filter_matches, normalize_name
+from bot.normalize import contains_words, normalize_name
 from commands.common.context import Context
 from commands.optional.glossary.commands import ListGlossaryEntries
+from storage.db.normalize import filter_matches
 from storage.optional import glossary
 from storage.optional.glossary import GlossaryEntry
 

@@ -13,7 +13,7 @@ from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, LazyText, Text, verbatim_text
 from bot.i18n.input_words import make_keyword_set
 from bot.ids import PersonId
-from bot.normalize import filter_matches, normalize_name
+from bot.normalize import normalize_name
 from bot.parse.tokenizer import parse_short_id_number
 from bot.rendering.phrases import ensure_full_stop, prevent_url_autolinking, with_badge
 from commands.common.context import Context
@@ -22,6 +22,7 @@ from commands.optional.liaisons.views import LiaisonEventView, LiaisonRequestVie
 from commands.polls.selectors.outcome import get_outcome
 from commands.polls.selectors.public_wording import format_public_question
 from storage.account import notifications, reach
+from storage.db.normalize import filter_matches
 from storage.groups import group_locks
 from storage.members import memberships
 from storage.members.memberships import Member

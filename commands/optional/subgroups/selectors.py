@@ -11,9 +11,10 @@ from bot.errors import CommandError, ErrorCode, not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, Text, join_or, verbatim_text
-from bot.normalize import filter_matches, normalize_name
+from bot.normalize import normalize_name
 from commands.common.context import Context
 from storage.db.base import copy_row
+from storage.db.normalize import filter_matches
 from storage.groups import groups
 from storage.members import people
 from storage.optional import liaisons, subgroups

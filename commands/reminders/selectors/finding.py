@@ -6,12 +6,12 @@ from bot.contracts.form_fields import Suggestion
 from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Code, Text
-from bot.normalize import filter_matches
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.reminders import permissions
 from storage import reminders
 from storage.db.base import EPOCH
+from storage.db.normalize import filter_matches
 from storage.reminders import Reminder
 
 MAX_SUGGESTION_CANDIDATES = 100

@@ -9,7 +9,7 @@ from bot.errors import not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Code, Text, verbatim_text
-from bot.normalize import contains_words, filter_matches, normalize_name
+from bot.normalize import contains_words, normalize_name
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.governance.decisions.schemas import DecisionListItem
@@ -17,6 +17,7 @@ from commands.governance.decisions.views import cards
 from commands.polls.domain.outcome import PollOutcome
 from commands.polls.selectors.outcome import list_outcomes
 from commands.polls.selectors.read_models import make_outcome
+from storage.db.normalize import filter_matches
 from storage.decisions import appeals, decisions
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.groups import group_locks

@@ -7,13 +7,13 @@ from bot.errors import invalid_argument_error, not_found_error
 from bot.framework.feature import SuggestionFilter
 from bot.framework.form_limits import MAX_MENU_OPTIONS
 from bot.i18n import Text
-from bot.normalize import filter_matches
 from bot.parse.tokenizer import parse_short_id_number
 from commands.common.context import Context
 from commands.governance.objections.views import cards
 from commands.polls.selectors.public_wording import redact_for_caller
 from commands.polls.services import guests
 from storage.db.base import copy_row_with_related
+from storage.db.normalize import filter_matches
 from storage.objections import comments, objections
 from storage.objections.objections import UNRESOLVED_STATUSES, Objection
 from storage.polls import polls
