@@ -120,7 +120,7 @@ def _make_field(param: Param, id_prefixes: Mapping[str, str]) -> tuple[Any, Any]
         description = "How often it repeats, as an RFC 5545 rule."
     elif isinstance(param.type, CustomParam) and not param.type.api_pattern:
         description += f" {param.type.hint.source}" if not param.type.hint.args else ""
-    elif isinstance(param.type, DurationParam):
+    elif isinstance(param.type, DurationParam) and "in minutes" not in description:
         description += " In minutes."
     elif param.syntax is ValueSyntax.PEOPLE:
         description += " A person is given by id or by name."
