@@ -263,9 +263,25 @@ class Calendar:
     last_day: date | None = None
     days_off: frozenset[date] = frozenset()
     holidays: frozenset[date] = frozenset()
+    skips: frozenset[date] = frozenset()
+    """Unlike the days of a pause, a skipped date follows the series to another day of its week."""
+
+    def move_to(self, weekday: int, today: date) -> Calendar:
+        shift = timedelta(days=weekday - self.weekday)
+        dates = {day for day in self.skips if day >= max(today, self.first_day) and day.weekday() == self.weekday}
+        moving = {day for day in dates if day + shift >= self.first_day}
+        skips = self.skips - moving | {day + shift for day in moving}
+        if last_day := self.last_day:  # The series keeps its last week.
+            last_date = last_day - timedelta(days=(last_day.weekday() - self.weekday) % 7)
+            last_day = last_date + shift if last_date == last_day else max(last_day, last_date + shift)
+        return replace(self, weekday=weekday, skips=skips, last_day=last_day)
+
+    @property
+    def all_days_off(self) -> frozenset[date]:
+        return self.days_off | self.skips
 
     def get_next_day(self, day: date) -> date:
-        while day < self.first_day or day.weekday() != self.weekday or day in self.days_off | self.holidays:
+        while day < self.first_day or day.weekday() != self.weekday or day in self.all_days_off | self.holidays:
             day += timedelta(days=1)
         return day
 
@@ -282,20 +298,22 @@ def list_edits(random: Random, edit: str, calendar: Calendar, today: date) -> li
     weekday = random.randrange(7)
     next_day = calendar.get_next_day(today)
     days_off = calendar.days_off
+    skips = calendar.skips
     holidays = calendar.holidays
     added = expand_breaks((days,))
+    paused = replace(calendar, skips=skips | added) if len(added) == 1 else replace(calendar, days_off=days_off | added)
     edits = [
-        (f"{edit} every:{WEEKDAYS[weekday]}", replace(calendar, weekday=weekday)),
+        (f"{edit} every:{WEEKDAYS[weekday]}", calendar.move_to(weekday, today)),
         (f"{edit} starts:{soon}", replace(calendar, first_day=soon)),
         (f"{edit} until:{late}", replace(calendar, last_day=late)),
         (f"{edit} until:never", replace(calendar, last_day=None)),
-        (f"{edit} skip:{next_day}", replace(calendar, days_off=days_off | {next_day})),
-        (f"{edit} pause:{days.first} to {days.last}", replace(calendar, days_off=days_off | added)),
+        (f"{edit} skip:{next_day}", replace(calendar, skips=skips | {next_day})),
+        (f"{edit} pause:{days.first} to {days.last}", paused),
         (f"/group pause {days.first} to {days.last}", replace(calendar, holidays=holidays | added)),
     ]
-    if soon in days_off:
-        edits.append((f"{edit} unskip:{soon}", replace(calendar, days_off=days_off - {soon})))
-        edits.append((f"{edit} unskip:{today} to {late}", replace(calendar, days_off=frozenset())))
+    if soon in calendar.all_days_off:
+        edits.append((f"{edit} unskip:{soon}", replace(calendar, days_off=days_off - {soon}, skips=skips - {soon})))
+        edits.append((f"{edit} unskip:{today} to {late}", replace(calendar, days_off=frozenset(), skips=frozenset())))
     if holidays & added:
         edits.append((f"/group resume {days.first} to {days.last}", replace(calendar, holidays=holidays - added)))
     return edits
@@ -331,4 +349,4 @@ async def test_an_edit_changes_one_field(world: World, kind: str, seed: int) -> 
         series = replace(calendar.make_series(), breaks=after.series.breaks)
         short_id = after.short_id if kind == "meeting" else before.short_id  # Each date has its own meeting.
         assert after == replace(before, short_id=short_id, series=series, starts_at=starts_at), line
-        assert all(day < today for day in expand_breaks(series.breaks) ^ calendar.days_off), line
+        assert all(day < today for day in expand_breaks(series.breaks) ^ calendar.all_days_off), line
