@@ -121,6 +121,7 @@ RELEASED_MIGRATIONS = {
     "0046": "3a43450bd4adda60f0aafef446742a1bcab40a3939ce2b02aa21fd0c39ef376e",
     "0047": "bfcace3b6723a985ad4aa6d44c04916b9b5515af1f9734f8065c7d0143596f4f",
     "0048": "96c09316fd88acda02e4ec8eec40c81e77a422f8be106fd1d7f0d04428efa21c",
+    "0049": "603158c6bccec5412853c4f6f0e2ec9ad723bd2e4dd7505b67e26a62a0581836",
 }
 """The SHA-256 checksum of each migration that has been released."""
 NEW_SECRET_KEY = "the-key-of-the-server-to-which-the-group-moves"
