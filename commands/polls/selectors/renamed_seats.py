@@ -11,6 +11,7 @@ from bot.i18n import LazyText
 from bot.ids import ParticipantNumber
 from commands.common.context import Context
 from commands.polls.selectors.finding import list_open_votable_polls
+from commands.polls.selectors.newcomers import filter_able_to_vote, list_newcomers
 from commands.polls.selectors.seats import list_delegations
 from commands.polls.views.seats import format_renamed_seat_advice
 from storage.members import memberships
@@ -26,11 +27,15 @@ def list_advice(tx: UnitOfWork, poll: Poll, numbers: Collection[ParticipantNumbe
     if not renamed:
         return []
     on_roll = {delegate.number for delegation in delegations for delegate in delegation.delegates}
-    unseated = {
-        identify_organization(member.affiliation)
+    names = {identify_organization(delegate.current_organization) for delegate in renamed}
+    off_roll = [
+        member.participant_number
         for member in memberships.list_voters(tx, poll.group_id)
-        if member.affiliation and member.participant_number in numbers and member.participant_number not in on_roll
-    }
+        if member.participant_number in numbers and member.participant_number not in on_roll
+        if member.affiliation and identify_organization(member.affiliation) in names
+    ]
+    seatable = filter_able_to_vote(tx, poll, list_newcomers(tx, poll.group_id, off_roll))
+    unseated = {identify_organization(member.affiliation) for member in seatable}
     return [
         format_renamed_seat_advice(poll, delegate)
         for delegate in renamed

@@ -122,6 +122,23 @@ async def test_a_delegate_under_a_new_name_is_told_how_to_get_the_seat(
     assert "for Fjord" in (await finn.send(f"/vote P-2 {choice}")).text
 
 
+async def test_no_renamed_seat_is_promised_to_a_delegate_who_could_not_take_it(world: World) -> None:
+    ana, _, ben, *_ = await create_forum(world)
+    await ana.send('/poll "Adopt?" "in 3 days"')
+    await ana.send('/poll "Adopt in secret?" "in 3 days" votes:secret')
+    await ana.send('/member add @farah affiliation:"Fjord Marine"')
+    await ben.send("/privacy erase confirmed:yes")
+    await ben.send("/join issuers")
+
+    await ana.send("/member import Ivy Ortiz, issuers, Fjord Marine")
+    offline = await ana.click("Save")
+    assert [f"{poll} has no seat" in offline.text for poll in ("P-2", "P-3")] == [True, False]
+
+    await ana.send("/member approve @ben")
+    await ana.send('/member add @ben affiliation:"Fjord Marine"')
+    assert "new name" not in (await ben.send("/vote P-2 no", expect="refusal")).text
+
+
 async def test_a_new_delegate_reaches_a_renamed_seat_through_its_old_name(world: World) -> None:
     ana, *_ = await create_forum(world)
     await ana.send('/poll "Adopt?" "in 3 days"')
