@@ -443,6 +443,8 @@ class AttackHistory:
         self.state = await self.world.read_db(lambda tx: read_group_state(tx, self.world.now))
 
     async def _check(self, name: str, line: str, result: InteractionResult) -> None:
+        # As in life, no two steps share an instant. Whoever joins before an election would seem to join during it.
+        self.world.simulation.clock.advance(timedelta(milliseconds=1))
         before = self.state
         await self.refresh_state()
         if self.state.last_entry > before.last_entry or not name or result.error_code is ErrorCode.INTERNAL_ERROR:
