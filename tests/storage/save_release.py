@@ -109,7 +109,7 @@ def dump_rows(file: Path) -> str:
     return "{\n" + ",\n".join(tables) + "\n}\n"
 
 
-async def live_and_record(url: str, export_file: Path) -> tuple[dict[str, Any], dict[str, Any]]:
+async def play_and_record(url: str, export_file: Path) -> tuple[dict[str, Any], dict[str, Any]]:
     """Play the script, and return the contents of `sent.json` and `read.json.xz`."""
     before_export, after_export = split_script()
     async with open_reply_mailbox(url) as mailbox:
@@ -143,7 +143,7 @@ def save_harbour(folder: Path) -> None:
     with TemporaryDirectory() as temporary:
         file, backup, export = (Path(temporary, f"{name}.db") for name in ("convenor", "backup", "export"))
         url = f"sqlite:///{file}"
-        sent, read = asyncio.run(live_and_record(url, export))
+        sent, read = asyncio.run(play_and_record(url, export))
         create_backup(Database(url), backup, datetime.fromisoformat(sent["saved_at"]))
         folder.mkdir(parents=True)
         (folder / "database.json").write_text(dump_rows(file))
@@ -153,7 +153,7 @@ def save_harbour(folder: Path) -> None:
             (folder / f"{copy.name}.xz").write_bytes(lzma.compress(copy.read_bytes()))
 
 
-async def live(url: str, script: str) -> None:
+async def play_on_site(url: str, script: str) -> None:
     async with open_site(url) as site:
         await play(site, script)
 
@@ -162,7 +162,7 @@ def save_estuary(folder: Path) -> None:
     """Write the rows of Estuary into a new folder."""
     with TemporaryDirectory() as temporary:
         file = Path(temporary, "convenor.db")
-        asyncio.run(live(f"sqlite:///{file}", SCRIPT.with_name("estuary.play").read_text(encoding="utf-8")))
+        asyncio.run(play_on_site(f"sqlite:///{file}", SCRIPT.with_name("estuary.play").read_text(encoding="utf-8")))
         folder.mkdir(parents=True)
         (folder / "database.json").write_text(dump_rows(file))
 
