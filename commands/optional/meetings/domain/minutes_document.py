@@ -1,5 +1,6 @@
 """The structure of the minutes, from which their text, their page and their Markdown are all made."""
 
+from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from difflib import SequenceMatcher
@@ -116,22 +117,32 @@ class MinutesDocument:
     ) -> MinutesDocument:
         """Return a copy without the `wordless_lines`, and those that give a text as a comment or a response to one.
 
-        A line such as "Response from Ana: Noted" does not say which comment it is about. It stays where the same
-        section of today's `draft` has it too, because a draft lacks hidden comments.
+        A line such as "Response from Ana: Noted" does not say which comment it is about. It stays as often as today's
+        `draft` has it, because a draft lacks hidden comments. Those that the draft has in the same place are kept
+        first, and then the last ones: hiding the first comment on a poll can move later ones to another agenda item.
         """
         quoted = [*map(format_text_or_erased_placeholder, texts)]
-
-        def list_kept(section: Section) -> list[LazyText]:
+        doubtful: list[tuple[bool, int, int]] = []
+        for number, section in enumerate(self.sections):
             current = [line for each in draft.sections if each.heading == section.heading for line in each.lines]
             matcher = SequenceMatcher(None, section.lines, current, autojunk=False)
             shared = {start + offset for start, _, size in matcher.get_matching_blocks() for offset in range(size)}
-            return [
-                line
+            doubtful += [
+                (index in shared, number, index)
                 for index, line in enumerate(section.lines)
-                if index in shared or (line.args.get("title") not in quoted and line not in wordless_lines)
+                if line.args.get("title") in quoted or line in wordless_lines
             ]
-
-        sections = (replace(section, lines=tuple(list_kept(section))) for section in self.sections)
+        unmatched = Counter(line for section in draft.sections for line in section.lines)
+        kept: list[list[LazyText | None]] = [[*section.lines] for section in self.sections]
+        for _, number, index in sorted(doubtful, reverse=True):
+            line = self.sections[number].lines[index]
+            unmatched[line] -= 1
+            if unmatched[line] < 0:
+                kept[number][index] = None
+        sections = (
+            replace(section, lines=tuple(line for line in lines if line is not None))
+            for section, lines in zip(self.sections, kept, strict=True)
+        )
         return replace(self, sections=tuple(sections))
 
 

@@ -299,3 +299,27 @@ async def test_hiding_a_comment_keeps_equal_lines_about_other_comments(world: Wo
         assert [minutes.count(line) for line in ("Words 1", "Words 2", "Noted", "Withdrawn by zora")] == [0, 1, 1, 1]
         if has_items:
             assert minutes.rindex("About The budget") < minutes.index("Noted") < minutes.index("Withdrawn by zora")
+
+
+async def test_hiding_the_first_comment_on_a_call_keeps_equal_lines_from_a_later_item(world: World) -> None:
+    """Today's draft has those lines under another item, because the call now first comes up there."""
+    ana, *_ = await create_group(world)
+    await publish_group(ana)
+    await ana.send('/meet "Council" "in 1 hour"')
+    for title in ("News", "Budget"):
+        await ana.send(f'/agenda add M-1 "{title}"')
+    await ana.send('/call "The report" asks:comments closes:"in 9 days"')
+    await world.advance(minutes=65)
+    for number, name in enumerate(("zora", "yuri"), 1):
+        await world.get_actor(name).send(f'/objection raise P-1 text:"Words {number}"')
+        await ana.send(f'/objection respond O-{number} "Noted" resolution:unchanged')
+        if number == 1:
+            await ana.send("/agenda next")
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+
+    await ana.send('/comment hide O-1 "Libel" confirmed:yes')
+
+    minutes = (await ana.send("/meeting show M-1 text")).text
+    assert [minutes.count(line) for line in ("Words 1", "Words 2", "Noted")] == [0, 1, 1]
+    assert minutes.index("Words 2") < minutes.index("Noted")
