@@ -27,8 +27,8 @@ from storage.services import contributions
 from storage.session import UnitOfWork
 
 _ITEMS_ERASED: Final = Text(
-    "The standing and postponed agenda items that this person wrote were erased too. Check the next agenda, and add"
-    " again whatever you still need."
+    "Somebody’s data was erased, including standing or postponed agenda items that they wrote. Check the next agenda,"
+    " and add again whatever you still need."
 )
 
 
