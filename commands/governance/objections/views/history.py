@@ -135,6 +135,11 @@ def format_wordless_minutes_line(objection: Objection, kind: ObjectionEventKind)
     return Text("{text}.", text=_format_label(objection, kind, ""))
 
 
+def format_erased_minutes_line(comment: Objection, kind: ObjectionEventKind) -> LazyText:
+    """Format a comment's wording for the minutes, as it reads once its text has been erased."""
+    return Text("{label}: {title}", label=_format_label(comment, kind, ""), title=format_text_or_erased_placeholder(""))
+
+
 def format_minutes_line(objection: Objection, event: ObjectionEvent) -> LazyText:
     """Format an event for the minutes of the meeting in which it happened."""
     author = format_objection_author(objection)

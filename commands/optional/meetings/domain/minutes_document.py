@@ -19,12 +19,14 @@ from bot.i18n import (
     Link,
     LongDate,
     Plural,
+    Quoted,
     ShortDateTime,
     ShortDay,
     Text,
     TextArg,
     TextList,
     map_text_args,
+    replace_text_args,
 )
 from bot.rendering.phrases import format_text_or_erased_placeholder, join_lines
 
@@ -113,29 +115,34 @@ class MinutesDocument:
         return replace(self, sections=tuple(sections))
 
     def omit_comments(
-        self, texts: Collection[str], wordless_lines: Collection[LazyText], draft: MinutesDocument
+        self,
+        texts: Collection[str],
+        wordless_lines: Collection[LazyText],
+        draft: MinutesDocument,
+        logged: Sequence[LazyText],
     ) -> MinutesDocument:
         """Return a copy without the `wordless_lines`, and those that give a text as a comment or a response to one.
 
         A line such as "Response from Ana: Noted" does not say which comment it is about. It stays as often as today's
         `draft` has it, because a draft lacks hidden comments. Those that the draft has in the same place are kept
-        first, and then the last ones: hiding the first comment on a poll can move later ones to another agenda item.
+        first. Hiding the first comment on a poll can move later ones to another agenda item, so next come those with
+        the same neighbours as in `logged`, the draft's lines in the order of the audit log, and then the last ones.
         """
         quoted = [*map(format_text_or_erased_placeholder, texts)]
-        doubtful: list[tuple[bool, int, int]] = []
-        for number, section in enumerate(self.sections):
+        doubtful: list[tuple[bool, int, int, int]] = []
+        approved = [[*map(_unwrap_erased_title, section.lines)] for section in self.sections]
+        for number, (section, lines) in enumerate(zip(self.sections, approved, strict=True)):
             current = [line for each in draft.sections if each.heading == section.heading for line in each.lines]
-            matcher = SequenceMatcher(None, section.lines, current, autojunk=False)
-            shared = {start + offset for start, _, size in matcher.get_matching_blocks() for offset in range(size)}
+            shared, runs = _measure_shared_runs(lines, current), _measure_shared_runs(lines, logged)
             doubtful += [
-                (index in shared, number, index)
-                for index, line in enumerate(section.lines)
+                (index in shared, runs.get(index, 0), number, index)
+                for index, line in enumerate(lines)
                 if line.args.get("title") in quoted or line in wordless_lines
             ]
         unmatched = Counter(line for section in draft.sections for line in section.lines)
         kept: list[list[LazyText | None]] = [[*section.lines] for section in self.sections]
-        for _, number, index in sorted(doubtful, reverse=True):
-            line = self.sections[number].lines[index]
+        for *_, number, index in sorted(doubtful, reverse=True):
+            line = approved[number][index]
             unmatched[line] -= 1
             if unmatched[line] < 0:
                 kept[number][index] = None
@@ -144,6 +151,21 @@ class MinutesDocument:
             for section, lines in zip(self.sections, kept, strict=True)
         )
         return replace(self, sections=tuple(sections))
+
+
+def _measure_shared_runs(lines: Sequence[LazyText], others: Sequence[LazyText]) -> dict[int, int]:
+    """Map the index of each line that the `others` share to the length of the run of shared lines around it."""
+    blocks = SequenceMatcher(None, lines, others, autojunk=False).get_matching_blocks()
+    return {start + offset: size for start, _, size in blocks for offset in range(size)}
+
+
+def _unwrap_erased_title(line: LazyText) -> LazyText:
+    """Return a stored line as a draft has it, where "(text erased)" is not wrapped like the user text it replaces."""
+    erased = format_text_or_erased_placeholder("")
+    title = line.args.get("title")
+    if isinstance(line, Text) and isinstance(title, Text) and [*title.args.values()] in ([erased], [Quoted(erased)]):
+        return replace_text_args(line, {**line.args, "title": erased})
+    return line
 
 
 def iter_quoted_ids(arg: TextArg, *, is_in_badge: bool = False) -> Iterator[str]:

@@ -11,7 +11,7 @@ from bot.rendering.page_links import link_title_to_entity_page
 from commands.common.context import Context
 from commands.governance.decisions.selectors.history import list_events_after
 from commands.governance.decisions.views.history import format_event, format_event_label
-from commands.governance.objections.views.history import format_wordless_minutes_line
+from commands.governance.objections.views.history import format_erased_minutes_line, format_wordless_minutes_line
 from commands.optional.meetings.domain.minutes_document import MinutesDocument, format_heading, spell_out_dates
 from commands.optional.meetings.domain.stored_minutes import (
     PARTICIPANT_FIELD,
@@ -63,17 +63,19 @@ def _omit_hidden_comments(tx: UnitOfWork, draft: MinutesView, document: MinutesD
         return document
     approval = audit_queries.find_latest_of_kind(tx, meeting.group_id, meeting.short_id, MeetingAudit.MINUTES_APPROVED)
     lines = [
-        # A wording that was replaced is minuted as if the comment had just been made.
-        format_wordless_minutes_line(
-            comment, ObjectionEventKind.RAISED if kind is ObjectionEventKind.REWORDED else kind
-        )
+        format_line(comment, minuted)
         for comment, audit_kind in acts
         if (kind := EVENT_KINDS.get(audit_kind))
         # What was hidden before the approval is not in the minutes, so an equal line there is about something else.
         if approval and (comment.ruling_seq or 0) > approval.seq
+        # A wording that was replaced is minuted as if the comment had just been made.
+        for minuted in ((kind, ObjectionEventKind.RAISED) if kind is ObjectionEventKind.REWORDED else (kind,))
+        # Equal words share one placeholder, so anybody's erasure can leave a line with its author alone.
+        for format_line in (format_wordless_minutes_line, format_erased_minutes_line)
     ]
     texts = comments.get_hidden_texts(tx, meeting.group_id, meeting.began_seq, meeting.ended_seq)
-    return document.omit_comments(texts, lines, draft.make_document().map_texts(spell_out_dates))
+    logged = [spell_out_dates(entry.text) for entry in draft.entries]
+    return document.omit_comments(texts, lines, draft.make_document().map_texts(spell_out_dates), logged)
 
 
 def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocument:

@@ -323,3 +323,51 @@ async def test_hiding_the_first_comment_on_a_call_keeps_equal_lines_from_a_later
     minutes = (await ana.send("/meeting show M-1 text")).text
     assert [minutes.count(line) for line in ("Words 1", "Words 2", "Noted")] == [0, 1, 1]
     assert minutes.index("Words 2") < minutes.index("Noted")
+
+
+async def test_hiding_two_comments_keeps_the_equal_response_to_the_one_between_them(world: World) -> None:
+    ana, *_ = await create_group(world)
+    await publish_group(ana)
+    await ana.send('/meet "Council" "in 1 hour"')
+    for title in ("News", "Budget", "Outreach"):
+        await ana.send(f'/agenda add M-1 "{title}"')
+    for title in ("The report", "The plan"):
+        await ana.send(f'/call "{title}" asks:comments closes:"in 9 days"')
+    await world.advance(minutes=65)
+    for number, (name, poll) in enumerate((("zora", "P-1"), ("yuri", "P-1"), ("xena", "P-2")), 1):
+        await world.get_actor(name).send(f'/objection raise {poll} text:"Words {number}"')
+        await ana.send(f'/objection respond O-{number} "Noted" resolution:unchanged')
+        await ana.send("/agenda next" if number < 3 else "/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+
+    for comment in ("O-1", "O-3"):
+        await ana.send(f'/comment hide {comment} "Libel" confirmed:yes')
+
+    minutes = (await ana.send("/meeting show M-1 text")).text
+    assert minutes.count("Noted") == 1
+    assert minutes.index("Words 2") < minutes.index("Noted") < minutes.index("Budget")
+
+
+@pytest.mark.parametrize("erased", ["zora", "yuri"])
+@pytest.mark.parametrize("words", ["Stop the plan", "Stop\nthe plan"])
+async def test_an_erasure_brings_no_hidden_comment_back(world: World, words: str, erased: str) -> None:
+    """Equal comments are hidden together, and one author's erasure can take the words from the other's line too."""
+    ana, *_ = await create_group(world)
+    await publish_group(ana)
+    await ana.send('/meet "Council" "in 1 hour"')
+    for title in ("The plan", "The report"):
+        await ana.send(f'/call "{title}" asks:comments closes:"in 9 days"')
+    await world.advance(minutes=65)
+    for name in ("zora", "yuri"):
+        await world.get_actor(name).send(f'/objection raise P-1 text:"{words}"')
+    await world.get_actor(erased).send('/objection raise P-2 text:"Well written"')
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    await ana.send('/comment hide O-1 "Spam" confirmed:yes')
+
+    await world.get_actor(erased).send("/privacy erase confirmed:yes")
+
+    page = await fetch_public_page(PublicPages(world.app.engine, ""), "/tea/M-1")
+    shown = page.visible_text.partition("Adjourned")[0]
+    for minutes in ((await ana.send("/meeting show M-1 text")).text, shown):
+        assert [minutes.count(each) for each in ("zora", "yuri", "Stop", "Comment from")] == [0, 0, 0, 1]
