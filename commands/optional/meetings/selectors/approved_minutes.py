@@ -70,7 +70,7 @@ def _omit_hidden_comments(tx: UnitOfWork, draft: MinutesView, document: MinutesD
         if approval and (comment.ruling_seq or 0) > approval.seq
         # A wording that was replaced is minuted as if the comment had just been made.
         for minuted in ((kind, ObjectionEventKind.RAISED) if kind is ObjectionEventKind.REWORDED else (kind,))
-        # Equal words share one placeholder, so anybody's erasure can leave a line with its author alone.
+        # Erased words match no text. Up to 0.8.0, equal words shared a placeholder, so the author can still be named.
         for format_line in (format_wordless_minutes_line, format_erased_minutes_line)
     ]
     texts = comments.get_hidden_texts(tx, meeting.group_id, meeting.began_seq, meeting.ended_seq)

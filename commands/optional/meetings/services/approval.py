@@ -1,13 +1,14 @@
 """Approving the minutes, and keeping the exact texts whose hashes are in the audit log."""
 
-from collections.abc import Mapping
+from collections import ChainMap, defaultdict
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.domain import audit_chain
 from bot.errors import CommandError
 from bot.framework import visibility
 from bot.framework.events import ParticipantErasing
-from bot.i18n import TextArg
+from bot.i18n import LazyText, TextArg, map_text_args
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.optional.meetings import permissions
@@ -16,6 +17,7 @@ from commands.optional.meetings.domain.minutes_document import MinutesDocument, 
 from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, QUESTION_FIELD, make_placeholder
 from commands.optional.meetings.selectors import minutes
 from commands.optional.meetings.selectors.approved_minutes import read_document
+from commands.optional.meetings.views.minutes_text import MinuteEntry
 from storage import audit, audit_queries
 from storage.engine.scheduled_jobs import JobType
 from storage.members import people
@@ -57,7 +59,7 @@ def approve_minutes(ctx: Context, meeting: Meeting) -> None:
     nameless = replace(complete, excused_names=(), taken_off_names=dict.fromkeys(complete.taken_off_names, ()))
     redacted = minutes.compile_visible_minutes(public, meeting) if is_public else nameless
     documents = [version.make_document().map_texts(spell_out_dates) for version in (complete, redacted)]
-    stored = _store_documents(ctx.tx, meeting, *documents)
+    stored = _store_documents(ctx.tx, meeting, complete.entries, *documents)
     members_text, public_text = (_format_exact_text(ctx.tx, meeting, document) for document in documents)
     members_hash, public_hash = map(audit_chain.hash_entry, (members_text, public_text))
     logged_hash = public_hash if is_public else members_hash
@@ -147,9 +149,17 @@ def _add_copies(tx: UnitOfWork, stored: ApprovedMinutes, texts: Mapping[bool, st
 
 
 def _store_documents(
-    tx: UnitOfWork, meeting: Meeting, document: MinutesDocument, public_document: MinutesDocument
+    tx: UnitOfWork,
+    meeting: Meeting,
+    entries: Sequence[MinuteEntry],
+    document: MinutesDocument,
+    public_document: MinutesDocument,
 ) -> ApprovedMinutes:
-    """Store the members' and the public version of the minutes, with placeholders for personal values."""
+    """Store the members' and the public version of the minutes, with placeholders for personal values.
+
+    Two people can write the same words, and only one of them erase theirs. A line therefore refers to its own audit
+    entry. Any other text refers to its agenda item, or else to the first entry that has it.
+    """
     texts: set[str] = set()
 
     def collect(arg: TextArg) -> TextArg:
@@ -157,27 +167,31 @@ def _store_documents(
         return arg
 
     document.map_args(collect)
-    placeholders = {}
-    for item in agenda_items.list_for_meeting(tx, meeting.id):
-        if item.text_seq:
-            placeholders[item.text] = make_placeholder("text", item.text_seq)
+    items = agenda_items.list_for_meeting(tx, meeting.id)
+    by_text = {item.text: make_placeholder("text", item.text_seq) for item in items if item.text_seq}
+    by_entry: defaultdict[int, dict[str, str]] = defaultdict(dict)
     assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
     for personal in audit_queries.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
         if personal.value in texts:
-            placeholders[personal.value] = make_placeholder(personal.field, personal.seq)
+            by_entry[personal.seq][personal.value] = placeholder = make_placeholder(personal.field, personal.seq)
+            by_text.setdefault(personal.value, placeholder)
+    by_line = {spell_out_dates(entry.text): by_entry[entry.seq] for entry in entries if entry.seq}
     names = audit_queries.get_participant_names(tx, meeting.group_id)
     attendees = [row.participant_number for row in meetings.list_attendance(tx, meeting.id)]
     officers = filter(None, (meeting.chair_number, meeting.note_taker_number))
-    placeholders |= {  # Of two namesakes, the one on the attendance list is meant.
+    by_name = {  # Of two namesakes, the one on the attendance list is meant.
         names[number]: make_placeholder(PARTICIPANT_FIELD, number)
         for number in (*names, *officers, *attendees)
         if names[number]
     }
+    by_poll = _make_poll_placeholders(tx, meeting.group_id)
 
-    placeholders = _make_poll_placeholders(tx, meeting.group_id) | placeholders
+    def replace_values(line: LazyText) -> LazyText:
+        placeholders = ChainMap(by_name, by_line.get(line, {}), by_text, by_poll)
+        return map_text_args(line, lambda arg: placeholders.get(arg, arg) if isinstance(arg, str) else arg)
 
     def serialize(version: MinutesDocument) -> str:
-        return stored_minutes.insert_placeholders(stored_minutes.serialize_minutes(version), placeholders)
+        return stored_minutes.serialize_minutes(version.map_texts(replace_values))
 
     stored = ApprovedMinutes(meeting_id=meeting.id, text=serialize(document), public_text=serialize(public_document))
     tx.add(stored)
