@@ -27,8 +27,8 @@ from storage.services import contributions
 from storage.session import UnitOfWork
 
 _ITEMS_ERASED: Final = Text(
-    "Somebody’s data was erased, including standing or postponed agenda items that they wrote. Check the next agenda,"
-    " and add again whatever you still need."
+    "The erased data included standing or postponed agenda items. Check the next agenda, and add again whatever you"
+    " still need."
 )
 
 
