@@ -142,3 +142,36 @@ async def test_card_uses_the_group_language_and_a_reply_uses_the_readers(world: 
     assert "by Tue 8 Dec, 09:00" in (await ana.send('/poll open "Adopt?"')).get_post()
     response = await ben.send("/poll vote P-1 oui")
     assert "déc." in response.text
+
+
+@pytest.mark.parametrize(
+    ("method", "obstacle", "last"),
+    [
+        ("consensus", 'ben: object P-1 "Too soon"', "ben: vote P-1 yes"),
+        ("vote", 'ben: object P-1 "Too soon"', "ben: objection withdraw O-1 confirmed:yes"),
+        ("vote", 'ben: object P-1 "Too soon"', 'ana: objection respond O-1 "Noted" resolution:unchanged'),
+        ("vote", 'ana: poll edit P-1 question:"Adopt it all?" confirmed:yes', "ben: vote P-1 yes"),
+    ],
+)
+async def test_proposer_is_told_when_the_last_obstacle_to_closing_goes(
+    world: World, method: str, obstacle: str, last: str
+) -> None:
+    async def play(step: str) -> None:
+        name, line = step.split(": ")
+        if "Confirm: Yes" in (await world.get_actor(name).send(f"/{line}", expect="any")).text:
+            await world.get_actor(name).click("Confirm: Yes")
+
+    ana, ben, *others = await create_group(world)
+    await ana.send(f'/poll open "Adopt?" method:{method} closes:"in 20 days"')
+    if method == "vote":
+        await ben.send("/vote P-1 yes")
+    for step in (obstacle, *(f"{actor.name}: vote P-1 yes" for actor in (ana, *others))):
+        await play(step)
+    await world.advance(days=7)
+    assert "Everyone has responded" not in (await ana.send("/inbox")).text
+
+    await play(last)
+
+    messages = (await world.advance(days=1)).list_dms("ana")
+    assert "Everyone has responded" in (await ana.send("/inbox")).text
+    assert any("Everyone has responded" in message for message in messages)
