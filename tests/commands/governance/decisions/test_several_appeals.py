@@ -5,7 +5,13 @@ import pytest
 from tests.support.database.verification import assert_verified
 from tests.support.harness import START, Actor, World
 from tests.support.scenarios.chat_and_email import open_chat_and_email_world
-from tests.support.scenarios.consensus_group import GNSO, IETF, create_determined_decision, determine_outcome
+from tests.support.scenarios.consensus_group import (
+    GNSO,
+    IETF,
+    create_closed_poll,
+    create_determined_decision,
+    determine_outcome,
+)
 from tests.support.scenarios.groups import create_group
 
 
@@ -217,3 +223,18 @@ async def test_correction_supersedes_its_record_whenever_a_response_adopts_it(wo
         await challenger.send('/decision challenge D-2 "It was otherwise"')
         await ana.send(f'/decision respond D-2 "Right" designation:"{outcome}"')
         assert ("D-1 Rent the hall. Superseded" in (await ana.send("/decision list")).text) is (challenger is cleo)
+
+
+async def test_objector_gets_an_unsent_response_once_the_outcome_is_set_aside(world: World) -> None:
+    ana, _, cleo, _, eve = await create_closed_poll(world, IETF, ana="live", eve="live", dan='object reason:"No money"')
+    await world.advance(hours=15)  # The outcome overtakes the response, which waits for the morning.
+    await ana.send('/objection respond O-1 "Page 4" unchanged')
+    await determine_outcome(ana, "rough consensus")
+    await eve.send('/decision challenge D-1 "No time"')
+    await ana.send('/decision respond D-1 "It stands"')
+    await appeal(eve)
+    assert not any("Page 4" in text for text in (await world.advance(days=1, hours=12)).list_dms("dan"))
+
+    results = (await cleo.send('/appeal decide D-1 set-aside "Say why"'), await world.advance(hours=1))
+
+    assert any("Page 4" in text for result in results for text in result.list_dms("dan"))
