@@ -18,7 +18,6 @@ def set_minority_view(ctx: Context, decision: Decision, text: str) -> None:
     require_change(views.get(ctx.membership.participant_number), text)
     seq = audit.log_event(ctx, DecisionAudit.MINORITY_VIEW_ADDED, decision, text=text)
     appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, ctx.membership.participant_number, seq)
-    decision.mark_changed(seq, ctx.now)
 
 
 @frozen
@@ -35,9 +34,8 @@ def restore_minority_view(ctx: Context, saved: DeletedMinorityView) -> None:
     author = ctx.membership.participant_number
     if appeals.find_minority_view(ctx.tx, decision.id, author) is not None:
         raise undo_conflict_error()
-    seq = audit.log_event(ctx, DecisionAudit.MINORITY_VIEW_ADDED, decision, {"restores": saved.text_seq})
+    audit.log_event(ctx, DecisionAudit.MINORITY_VIEW_ADDED, decision, {"restores": saved.text_seq})
     appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, author, saved.text_seq)
-    decision.mark_changed(seq, ctx.now)
 
 
 def remove_minority_view(ctx: Context, decision: Decision) -> DeletedMinorityView:
@@ -46,6 +44,5 @@ def remove_minority_view(ctx: Context, decision: Decision) -> DeletedMinorityVie
     if view is None:
         raise CommandError(Text("You have no minority view on this decision. Only its author can delete one."))
     ctx.tx.delete(view)
-    seq = audit.log_event(ctx, DecisionAudit.MINORITY_VIEW_DELETED, decision)
-    decision.mark_changed(seq, ctx.now)
+    audit.log_event(ctx, DecisionAudit.MINORITY_VIEW_DELETED, decision)
     return DeletedMinorityView(decision.key, view.seq)

@@ -350,3 +350,24 @@ async def test_facilitator_appointed_after_the_poll_is_asked_when_its_outcome_is
     overdue = await world.advance(days=2)
 
     assert any("Determine the outcome" in text for text in overdue.list_dms("ben"))
+
+
+async def test_deleting_a_minority_view_does_not_make_an_old_result_news(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    for number, question in enumerate(("Adopt?", "Take the second draft?"), 1):
+        await ana.send(f'/poll open "{question}"')
+        for voter in (ana, ben):
+            await voter.send(f"/vote P-{number} yes")
+    await world.advance(days=7)
+    await ben.send('/decision minority D-1 "Too soon"')
+    await ana.send("/decision supersede D-1 by:D-2")
+    await world.advance(days=70)
+    await ben.send('/action add "Book the hall" who:@ana')
+    await world.advance(days=7)
+
+    await ben.send("/minority delete D-1 confirmed:yes")
+
+    results = (await ben.send('/action add "Print it" who:@ana'), await world.advance(days=1))
+    messages = "".join(text for result in results for text in result.list_dms("ana"))
+    assert "Print it" in messages
+    assert "Superseded by D-2" not in messages + (await ana.send("/digest")).text
