@@ -215,7 +215,7 @@ class History:
 
     async def accept(self) -> None:
         key, _, holder = self.choose_turn()
-        await self.send(Act.ACCEPT, holder, f"/rotation accept {key}", key)
+        await self.take(holder, key)  # If the turn is vacant, this covers it.
 
     async def take(self, name: str, key: str) -> None:
         """Accept a turn, in whichever capacity."""
