@@ -9,6 +9,7 @@ from tests.support.chat.notation import format_view
 from tests.support.harness import World
 from tests.support.scenarios.groups import GOVERNMENT, create_group
 from tests.support.scenarios.poll_group import list_audit_kinds
+from tests.support.wake_ups import list_unplanned_items
 
 MEMBER_NAMES = ("ana", "ben", "cleo", "dan", "eve", "fay", "gil", "hana")
 LEAVE = "/member leave confirmed:yes"
@@ -189,3 +190,15 @@ async def test_first_poll_closes_in_the_timezone_of_the_new_group(world: World) 
     (ana,) = world.get_actors("ana")
     await ana.send('/group create "Tea" zone:Nairobi ask:"Adopt?"')
     assert "Tue 8 Dec, 18:00" in (await ana.send("/poll show P-1")).text
+
+
+async def test_record_that_becomes_final_is_no_news_for_somebody_who_lost_the_chat(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send('/agreed "Rent the hall" present:all')
+    await world.advance(days=1)
+    await ben.leave_workspace()
+
+    await world.advance(days=8)
+
+    assert "D-1" in (await ana.send("/decision list")).text
+    assert not await world.read_db(lambda tx: list_unplanned_items(world.app.engine.registry, tx, world.now))
