@@ -204,7 +204,7 @@ async def test_lapsed_member_can_stand_and_a_lapsed_officer_holds_over(
     await ana.send('/member role @chi facilitator until:"in 2 days"')
     await open_nominations(ana, role="member")
     await open_nominations(ana, role="facilitator")
-    await advance_elections(world, days=4)
+    await world.advance(days=4)
     assert "End expired terms" in await read_reply(ana, "/inbox")
     await ana.send("/election expire")
     assert await list_holders(world, Role.OBSERVER) == {"ben"}
