@@ -10,6 +10,7 @@ from datetime import UTC, datetime
 import pytest
 import sqlalchemy as sa
 
+from storage.account.planner_jobs import list_member_person_ids, schedule_bulk_notification_planning
 from storage.db.database import Database
 from storage.services.migrate import migrate_database
 from tests.storage.migration_fixtures import DATA_DIR, load_saved_database
@@ -68,6 +69,9 @@ async def test_a_saved_vote_that_replaced_another_cannot_be_withdrawn(empty_data
     migrate_database(database, SAVED_AT)
     async with open_site(empty_database_url, start=SAVED_AT, CONVENOR_SECRET_KEY=SECRET_KEY) as site:
         ada, ana = site.world.get_actors("ada", "ana")
+        await site.world.app.store.write(  # It would also have planned to tell him.
+            lambda tx: schedule_bulk_notification_planning(tx, list_member_person_ids(tx, 1), SAVED_AT)
+        )
 
         for poll in ("P-3", "P-4"):
             assert "cannot come back" in (await ada.send(f"/vote {poll} withdraw", expect="refusal")).text
