@@ -1,6 +1,6 @@
 """Reading approved minutes, and what has become of their decisions since."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import cache
 
 from bot.framework import visibility
@@ -80,6 +80,11 @@ def _omit_hidden_comments(tx: UnitOfWork, draft: MinutesView, document: MinutesD
 
 def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocument:
     """Parse one stored version of a meeting's minutes, and look up its names and personal texts."""
+    return deserialize_minutes(stored).map_args(make_placeholder_reader(tx, meeting))
+
+
+def make_placeholder_reader(tx: UnitOfWork, meeting: Meeting) -> Callable[[TextArg], TextArg]:
+    """Make a function that looks up a placeholder in a meeting's stored minutes, and leaves anything else alone."""
 
     @cache
     def look_up(placeholder: str) -> TextArg:
@@ -92,9 +97,7 @@ def read_document(tx: UnitOfWork, meeting: Meeting, stored: str) -> MinutesDocum
             return poll.question
         return audit_queries.find_personal_value(tx, meeting.group_id, int(number), field) or Text("(text erased)")
 
-    return deserialize_minutes(stored).map_args(
-        lambda arg: look_up(arg) if isinstance(arg, str) and arg.startswith(PLACEHOLDER_PREFIX) else arg
-    )
+    return lambda arg: look_up(arg) if isinstance(arg, str) and arg.startswith(PLACEHOLDER_PREFIX) else arg
 
 
 def list_later_events(ctx: Context, group_id: int, short_ids: Iterable[str], approval_seq: int) -> list[LazyText]:

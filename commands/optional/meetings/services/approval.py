@@ -1,14 +1,14 @@
 """Approving the minutes, and keeping the exact texts whose hashes are in the audit log."""
 
 from collections import ChainMap, defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 
 from bot.domain import audit_chain
 from bot.errors import CommandError
 from bot.framework import visibility
 from bot.framework.events import ParticipantErasing
-from bot.i18n import LazyText, TextArg, map_text_args
+from bot.i18n import LazyText, map_text_args
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.optional.meetings import permissions
@@ -16,10 +16,8 @@ from commands.optional.meetings.domain import stored_minutes
 from commands.optional.meetings.domain.minutes_document import MinutesDocument, join_paragraphs, spell_out_dates
 from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, QUESTION_FIELD, make_placeholder
 from commands.optional.meetings.selectors import minutes
-from commands.optional.meetings.selectors.approved_minutes import read_document
-from commands.optional.meetings.views.minutes_text import MinuteEntry
+from commands.optional.meetings.views.minutes_text import MinutesView
 from storage import audit, audit_queries
-from storage.engine.scheduled_jobs import JobType
 from storage.members import people
 from storage.optional.audit_kinds import MeetingAudit
 from storage.optional.meetings import agenda_items, meetings
@@ -29,9 +27,6 @@ from storage.optional.meetings.minutes import ApprovedMinutes, MinutesCopy
 from storage.polls import personnel
 from storage.services import contributions
 from storage.session import UnitOfWork
-
-# OLDER DATA: Only a migration schedules this job. It can go when the data of 0.8.0 need no longer be opened.
-COPY_OLDER_MINUTES_JOB = JobType[Meeting]("minutes copy", "meeting")
 
 
 def require_approvable(ctx: Context, meeting: Meeting) -> None:
@@ -59,45 +54,17 @@ def approve_minutes(ctx: Context, meeting: Meeting) -> None:
     nameless = replace(complete, excused_names=(), taken_off_names=dict.fromkeys(complete.taken_off_names, ()))
     redacted = minutes.compile_visible_minutes(public, meeting) if is_public else nameless
     documents = [version.make_document().map_texts(spell_out_dates) for version in (complete, redacted)]
-    stored = _store_documents(ctx.tx, meeting, complete.entries, *documents)
-    members_text, public_text = (_format_exact_text(ctx.tx, meeting, document) for document in documents)
+    stored = _store_documents(ctx.tx, complete, *documents)
+    members_text, public_text = (format_exact_text(ctx.tx, meeting, document) for document in documents)
     members_hash, public_hash = map(audit_chain.hash_entry, (members_text, public_text))
     logged_hash = public_hash if is_public else members_hash
     members = {approved_minutes.PAGES_HASH_FACT: approved_minutes.hash_pages(stored.text, stored.public_text)}
     if members_hash != logged_hash:
         members["sha256"] = members_hash
     audit.log_event(ctx, MeetingAudit.MINUTES_APPROVED, meeting, {"sha256": logged_hash}, member_facts=members)
-    _add_copies(ctx.tx, stored, {False: members_text, True: public_text}, {False: members_hash, True: logged_hash})
+    add_copies(ctx.tx, stored, {False: members_text, True: public_text}, {False: members_hash, True: logged_hash})
     meeting.approved_at = ctx.now
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
-
-
-def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
-    """Render minutes that an older release has approved, and keep each text that still matches its logged hash."""
-    tx = ctx.tx
-    stored = approved_minutes.find_minutes(tx, meeting.id)
-    copies = [tx.get(MinutesCopy, (meeting.id, is_public)) for is_public in (False, True)]
-    if stored is None or any(copies):
-        return
-    placeholders = _make_poll_placeholders(tx, meeting.group_id)
-    questions = [
-        stored_minutes.NamingQuestion(
-            poll.number, personnel.get_question_short_ids(tx, poll), personnel.compile_question_pattern(poll)
-        )
-        for poll in personnel.list_polls_about_people(tx, meeting.group_id)
-        if poll.get_motion().audit_question
-    ]
-    stored.text, stored.public_text = (
-        stored_minutes.insert_question_placeholders(stored_minutes.insert_placeholders(text, placeholders), questions)
-        for text in (stored.text, stored.public_text)
-    )
-    texts = {
-        is_public: _format_exact_text(tx, meeting, read_document(tx, meeting, text))
-        for is_public, text in ((False, stored.text), (True, stored.public_text))
-    }
-    _add_copies(
-        tx, stored, texts, approved_minutes.get_logged_hashes(tx.connection(), meeting.group_id, meeting.number)
-    )
 
 
 def erase_from_minutes(ctx: Context, event: ParticipantErasing) -> None:
@@ -128,12 +95,13 @@ def erase_from_minutes(ctx: Context, event: ParticipantErasing) -> None:
     approved_minutes.erase_copies(ctx.tx, [key for key, names in copies.items() if not erased.isdisjoint(names)])
 
 
-def _format_exact_text(tx: UnitOfWork, meeting: Meeting, document: MinutesDocument) -> str:
+def format_exact_text(tx: UnitOfWork, meeting: Meeting, document: MinutesDocument) -> str:
+    """Format minutes as the text that is hashed."""
     locale = people.get_group(tx, meeting.group_id).locale
     return format_plain_text(join_paragraphs(document.list_paragraphs()), locale)
 
 
-def _add_copies(tx: UnitOfWork, stored: ApprovedMinutes, texts: Mapping[bool, str], hashes: Mapping[bool, str]) -> None:
+def add_copies(tx: UnitOfWork, stored: ApprovedMinutes, texts: Mapping[bool, str], hashes: Mapping[bool, str]) -> None:
     """Store the texts for which the log vouches. `texts` and `hashes` are by whether they are the public version."""
     # Namesakes share one placeholder, so that alone would miss one of them.
     present = [row.participant_number for row in meetings.list_attendance(tx, stored.meeting_id) if row.arrived_at]
@@ -149,33 +117,11 @@ def _add_copies(tx: UnitOfWork, stored: ApprovedMinutes, texts: Mapping[bool, st
 
 
 def _store_documents(
-    tx: UnitOfWork,
-    meeting: Meeting,
-    entries: Sequence[MinuteEntry],
-    document: MinutesDocument,
-    public_document: MinutesDocument,
+    tx: UnitOfWork, draft: MinutesView, document: MinutesDocument, public_document: MinutesDocument
 ) -> ApprovedMinutes:
-    """Store the members' and the public version of the minutes, with placeholders for personal values.
-
-    Two people can write the same words, and only one of them erase theirs. A line therefore refers to its own audit
-    entry. Any other text refers to its agenda item, or else to the first entry that has it.
-    """
-    texts: set[str] = set()
-
-    def collect(arg: TextArg) -> TextArg:
-        texts.update([arg] if isinstance(arg, str) else [])
-        return arg
-
-    document.map_args(collect)
-    items = agenda_items.list_for_meeting(tx, meeting.id)
-    by_text = {item.text: make_placeholder("text", item.text_seq) for item in items if item.text_seq}
-    by_entry: defaultdict[int, dict[str, str]] = defaultdict(dict)
-    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
-    for personal in audit_queries.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
-        if personal.value in texts:
-            by_entry[personal.seq][personal.value] = placeholder = make_placeholder(personal.field, personal.seq)
-            by_text.setdefault(personal.value, placeholder)
-    by_line = {spell_out_dates(entry.text): by_entry[entry.seq] for entry in entries if entry.seq}
+    """Store the members' and the public version of the minutes, with placeholders for personal values."""
+    meeting = draft.meeting
+    by_line = make_text_placeholders(tx, draft)
     names = audit_queries.get_participant_names(tx, meeting.group_id)
     attendees = [row.participant_number for row in meetings.list_attendance(tx, meeting.id)]
     officers = filter(None, (meeting.chair_number, meeting.note_taker_number))
@@ -184,10 +130,10 @@ def _store_documents(
         for number in (*names, *officers, *attendees)
         if names[number]
     }
-    by_poll = _make_poll_placeholders(tx, meeting.group_id)
+    by_poll = make_poll_placeholders(tx, meeting.group_id)
 
     def replace_values(line: LazyText) -> LazyText:
-        placeholders = ChainMap(by_name, by_line.get(line, {}), by_text, by_poll)
+        placeholders = ChainMap(by_name, by_line.get(line, {}), by_poll)
         return map_text_args(line, lambda arg: placeholders.get(arg, arg) if isinstance(arg, str) else arg)
 
     def serialize(version: MinutesDocument) -> str:
@@ -198,7 +144,28 @@ def _store_documents(
     return stored
 
 
-def _make_poll_placeholders(tx: UnitOfWork, group_id: int) -> dict[str, str]:
+def make_text_placeholders(tx: UnitOfWork, draft: MinutesView) -> dict[LazyText, dict[str, str]]:
+    """Make placeholders for the personal texts of each line and heading, by line and then by text.
+
+    Two people can write the same words, and only one of them erase theirs. A poll or a task can have them as its
+    title too, which stays. A line therefore refers only to its own audit entry.
+    """
+    meeting = draft.meeting
+    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
+    sources = draft.get_line_sources()
+    last_seq = max(sources.values(), default=0)
+    by_entry: defaultdict[int, dict[str, str]] = defaultdict(dict)
+    for item in draft.agenda_items:
+        if item.text_seq and item.author_text:
+            by_entry[item.text_seq][item.author_text] = make_placeholder("text", item.text_seq)
+    for personal in audit_queries.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
+        if personal.seq > last_seq:
+            break
+        by_entry[personal.seq][personal.value] = make_placeholder(personal.field, personal.seq)
+    return {spell_out_dates(line): by_entry[seq] for line, seq in sources.items()}
+
+
+def make_poll_placeholders(tx: UnitOfWork, group_id: int) -> dict[str, str]:
     """Make placeholders for the question of each recall, and the names under which elections list their candidates."""
     placeholders = {}
     for poll in personnel.list_polls_about_people(tx, group_id):

@@ -371,38 +371,3 @@ async def test_an_erasure_brings_no_hidden_comment_back(world: World, words: str
     shown = page.visible_text.partition("Adjourned")[0]
     for minutes in ((await ana.send("/meeting show M-1 text")).text, shown):
         assert [minutes.count(each) for each in ("zora", "yuri", "Stop", "Comment from")] == [0, 0, 0, 1]
-
-
-@pytest.mark.parametrize(
-    ("during", "afterwards"),
-    [
-        (['/minutes add M-1 "Same words"'], []),
-        (['/objection raise P-1 text:"Same words"'], []),
-        ([], ['/agenda add M-2 "Same words"']),
-    ],
-)
-@pytest.mark.parametrize(
-    "own", ['/agenda add M-1 "Same words"', '/minutes add M-1 "Same words"', '/objection raise P-1 text:"Same words"']
-)
-@pytest.mark.parametrize("erased", ["ben", "cleo"])
-async def test_an_erasure_takes_only_its_authors_words_if_another_wrote_the_same(
-    world: World, own: str, during: list[str], afterwards: list[str], erased: str
-) -> None:
-    ana, ben, cleo, _ = await create_group(world)
-    await ana.send('/meet "Council" "in 1 hour"')
-    await ana.send('/meet "Next" "in 9 days"')
-    await ana.send('/poll "Adopt?" method:consensus closes:"in 9 days"')
-    await world.advance(minutes=65)
-    await ben.send(own)
-    for line in during:
-        await cleo.send(line)
-    await ana.send("/meeting adjourn")
-    for line in afterwards:
-        await cleo.send(line)
-    await ana.send("/minutes approve M-1 confirmed:yes")
-    assert (await ana.send("/meeting show M-1 text")).text.count("Same words") == 1 + len(during)
-
-    await world.get_actor(erased).send("/privacy erase confirmed:yes")
-
-    minutes = (await ana.send("/meeting show M-1 text")).text
-    assert minutes.count("Same words") == (len(during) if erased == "ben" else 1)

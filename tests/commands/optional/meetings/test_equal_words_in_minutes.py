@@ -1,0 +1,106 @@
+"""If two people write the same words, an erasure takes only its author's from approved minutes."""
+
+import re
+
+import pytest
+import sqlalchemy as sa
+from sqlmodel import select
+
+from storage.audit_tables import PersonalValue
+from storage.engine.scheduled_jobs import schedule_job
+from storage.optional.meetings.meetings import Meeting
+from storage.optional.meetings.minutes import ApprovedMinutes, MinutesCopy
+from storage.session import UnitOfWork
+from tests.support.harness import Actor, World
+from tests.support.scenarios.groups import create_group
+
+WORDS = "Same words"
+ITEM = f'/agenda add M-1 "{WORDS}"'
+NOTE = f'/minutes add M-1 "{WORDS}"'
+OBJECTION = f'/objection raise P-1 text:"{WORDS}"'
+STRIKE = f'/minutes remove M-1 NUMBER "{WORDS}"'
+LATER_ITEM = f'/agenda add M-2 "{WORDS}"'
+POLL = f'/poll "{WORDS}" closes:"in 9 days"'
+TASK = f'/action add "{WORDS}" who:@dan due:"in 3 days"'
+
+
+def store_as_0_8_0_did(tx: UnitOfWork) -> None:
+    """Let every occurrence of the words refer to the last audit entry that has them."""
+    values = sorted(tx.exec(select(PersonalValue).where(PersonalValue.value == WORDS)), key=lambda value: value.seq)
+    placeholders = [rf"\u0002{value.field} {value.seq}" for value in values]
+    pattern = re.compile("|".join(f'"{re.escape(each)}"' for each in (WORDS, *placeholders)))
+    stored = tx.exec(select(ApprovedMinutes)).one()
+    stored.text, stored.public_text = (
+        pattern.sub(lambda _: f'"{placeholders[-1]}"', text) for text in (stored.text, stored.public_text)
+    )
+    tx.exec(sa.delete(MinutesCopy))
+
+
+async def upgrade(world: World) -> None:
+    def schedule(tx: UnitOfWork) -> None:
+        schedule_job(tx, "minutes copy", tx.exec(select(Meeting.key).where(Meeting.number == 1)).one(), world.now)
+
+    await world.app.store.write(schedule)
+    await world.advance(minutes=1)
+
+
+async def approve(world: World, bens: str, cleos: str) -> Actor:
+    """Approve M-1, during which Ben and then Cleo wrote the words. Return its chair."""
+    ana, ben, cleo, _ = await create_group(world)
+    await ana.send('/meet "Council" "in 1 hour"')
+    await ana.send('/meet "Next" "in 9 days"')
+    await ana.send('/poll "Adopt?" method:consensus closes:"in 9 days"')
+    await world.advance(minutes=65)
+    await ben.send('/minutes add M-1 "Other words of Ben"')
+    await cleo.send('/minutes add M-1 "Other words of Cleo"')
+    await ben.send(bens.replace("NUMBER", "1"))
+    await cleo.send(cleos.replace("NUMBER", "2"))
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    return ana
+
+
+async def list_lines_with_words(reader: Actor) -> list[str]:
+    return [line for line in (await reader.send("/meeting show M-1 text")).text.splitlines() if WORDS in line]
+
+
+@pytest.mark.parametrize(
+    ("bens", "cleos"),
+    [(ITEM, NOTE), (NOTE, OBJECTION), (OBJECTION, OBJECTION), (OBJECTION, ITEM), (STRIKE, STRIKE), (ITEM, LATER_ITEM)],
+)
+@pytest.mark.parametrize("erased", ["ben", "cleo"])
+@pytest.mark.parametrize("steps", ["erase", "age upgrade erase", "age erase upgrade"])
+async def test_an_erasure_takes_only_its_authors_words(
+    world: World, bens: str, cleos: str, erased: str, steps: str
+) -> None:
+    ana = await approve(world, bens, cleos)
+    before = await list_lines_with_words(ana)
+    assert len(before) == (1 if cleos == LATER_ITEM else 2)
+
+    for step in steps.split():
+        if step == "age":
+            await world.app.store.write(store_as_0_8_0_did)
+        elif step == "upgrade":
+            await upgrade(world)
+        else:
+            await world.get_actor(erased).send("/privacy erase confirmed:yes")
+
+    assert await list_lines_with_words(ana) == [line for line in before if erased not in line]
+
+
+@pytest.mark.parametrize(("bens", "cleos"), [(ITEM, POLL), (NOTE, TASK)])
+@pytest.mark.parametrize("is_older", [False, True])
+async def test_an_erasure_leaves_the_title_of_a_poll_or_a_task(
+    world: World, bens: str, cleos: str, *, is_older: bool
+) -> None:
+    ana = await approve(world, bens, cleos)
+    before = await list_lines_with_words(ana)
+    if is_older:
+        await world.app.store.write(store_as_0_8_0_did)
+        await upgrade(world)
+
+    await world.get_actor("ben").send("/privacy erase confirmed:yes")
+
+    (line,) = await list_lines_with_words(ana)
+    assert line in before
+    assert "ben" not in line
