@@ -47,10 +47,10 @@ def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
         for poll in personnel.list_polls_about_people(tx, meeting.group_id)
         if poll.get_motion().audit_question
     ]
-    read = make_placeholder_reader(tx, meeting)
+    separate_equal_words = _make_separator(stored.text, by_line, make_placeholder_reader(tx, meeting))
 
     def correct(text: str) -> str:
-        text = stored_minutes.insert_placeholders(_separate_equal_words(text, by_line, read), by_poll)
+        text = stored_minutes.insert_placeholders(separate_equal_words(text), by_poll)
         return stored_minutes.insert_question_placeholders(text, questions)
 
     stored.text, stored.public_text = correct(stored.text), correct(stored.public_text)
@@ -62,15 +62,17 @@ def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
     approval.add_copies(tx, stored, texts, hashes)
 
 
-def _separate_equal_words(
-    stored: str, by_line: Mapping[LazyText, Mapping[str, str]], read: Callable[[TextArg], TextArg]
-) -> str:
-    """Let each line refer to its own audit entry. Up to 0.8.0, equal words all referred to the last that had them.
+def _make_separator(
+    members_text: str, by_line: Mapping[LazyText, Mapping[str, str]], read: Callable[[TextArg], TextArg]
+) -> Callable[[str], str]:
+    """Make a function that lets each line of a stored version refer to its own audit entry.
 
-    A line's entry is that of a line in today's draft which reads the same apart from the personal text. The texts
-    must be equal too, unless an erasure has taken one of them.
+    Up to 0.8.0, equal words all referred to the last entry that had them. A line's own entry is that of a line in
+    today's draft which reads the same apart from the personal text. The texts must be equal too, unless an erasure has
+    taken one of them. Words that somebody else's erasure took come back only if no others could have stood there.
 
     Args:
+        members_text: The members' version. Only it has all lines, and so shows which words are missing.
         by_line: The draft's lines, as from `make_text_placeholders`.
         read: It looks up a placeholder.
     """
@@ -87,7 +89,11 @@ def _separate_equal_words(
     for line, placeholders in by_line.items():
         own = _replace_args(line, placeholders)
         by_outline[outline(own)] += _list_text_placeholders(own) or [_ERASED]
-    taken = stored_minutes.find_placeholders(stored)
+    shown = {read(each) for each in stored_minutes.find_placeholders(members_text)}
+    lost: defaultdict[tuple[str, ...], set[str]] = defaultdict(set)
+    for section in stored_minutes.deserialize_minutes(members_text).sections:
+        for line in filter(None, (section.heading, *section.lines)):
+            lost[outline(line)].update(each for each in _list_text_placeholders(line) if read(each) == erased)
 
     def find_own(line: LazyText, shared: str) -> str:
         candidates = by_outline[outline(line)]
@@ -95,9 +101,8 @@ def _separate_equal_words(
             return shared
         if read(shared) != erased:
             return next((each for each in candidates if read(each) in (read(shared), erased)), shared)
-        found = next((each for each in candidates if each not in taken and read(each) != erased), shared)
-        taken.add(found)
-        return found
+        missing = [*{read(each): each for each in candidates if read(each) not in shown}.values()]
+        return missing[0] if len(missing) == len(lost[outline(line)]) == 1 else shared
 
     def write_out(line: LazyText) -> LazyText:
         return _replace_args(line, {each: read(each) for each in _list_text_placeholders(line) if read(each) != erased})
@@ -107,9 +112,12 @@ def _separate_equal_words(
             return write_out(line)
         return _replace_args(line, {each: find_own(line, each) for each in _list_text_placeholders(line)})
 
-    document = stored_minutes.deserialize_minutes(stored)
-    corrected = replace(document.map_texts(correct), title=write_out(document.title))
-    return stored if corrected == document else stored_minutes.serialize_minutes(corrected)
+    def separate(stored: str) -> str:
+        document = stored_minutes.deserialize_minutes(stored)
+        corrected = replace(document.map_texts(correct), title=write_out(document.title))
+        return stored if corrected == document else stored_minutes.serialize_minutes(corrected)
+
+    return separate
 
 
 def _is_text_placeholder(arg: TextArg) -> bool:

@@ -1,6 +1,7 @@
 """If two people write the same words, an erasure takes only its author's from approved minutes."""
 
 import re
+from functools import partial
 
 import pytest
 import sqlalchemy as sa
@@ -12,7 +13,7 @@ from storage.optional.meetings.meetings import Meeting
 from storage.optional.meetings.minutes import ApprovedMinutes, MinutesCopy
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
-from tests.support.scenarios.groups import create_group
+from tests.support.scenarios.groups import create_group, publish_group
 
 WORDS = "Same words"
 ITEM = f'/agenda add M-1 "{WORDS}"'
@@ -24,11 +25,11 @@ POLL = f'/poll "{WORDS}" closes:"in 9 days"'
 TASK = f'/action add "{WORDS}" who:@dan due:"in 3 days"'
 
 
-def store_as_0_8_0_did(tx: UnitOfWork) -> None:
+def store_as_0_8_0_did(tx: UnitOfWork, words: str = WORDS) -> None:
     """Let every occurrence of the words refer to the last audit entry that has them."""
-    values = sorted(tx.exec(select(PersonalValue).where(PersonalValue.value == WORDS)), key=lambda value: value.seq)
+    values = sorted(tx.exec(select(PersonalValue).where(PersonalValue.value == words)), key=lambda value: value.seq)
     placeholders = [rf"\u0002{value.field} {value.seq}" for value in values]
-    pattern = re.compile("|".join(f'"{re.escape(each)}"' for each in (WORDS, *placeholders)))
+    pattern = re.compile("|".join(f'"{re.escape(each)}"' for each in (words, *placeholders)))
     stored = tx.exec(select(ApprovedMinutes)).one()
     stored.text, stored.public_text = (
         pattern.sub(lambda _: f'"{placeholders[-1]}"', text) for text in (stored.text, stored.public_text)
@@ -104,3 +105,57 @@ async def test_an_erasure_leaves_the_title_of_a_poll_or_a_task(
     (line,) = await list_lines_with_words(ana)
     assert line in before
     assert "ben" not in line
+
+
+async def respond(ana: Actor, objector: str, poll: str, number: int, words: str) -> None:
+    await ana.world.get_actor(objector).send(f'/objection raise {poll} text:"Worry {number}"')
+    await ana.send(f'/objection respond O-{number} "{words}" resolution:unchanged')
+
+
+async def approve_then_erase_cleo_and_upgrade(ana: Actor, *shared: str) -> None:
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    for words in shared:
+        await ana.world.app.store.write(partial(store_as_0_8_0_did, words=words))
+    await ana.world.get_actor("cleo").send("/privacy erase confirmed:yes")
+    await upgrade(ana.world)
+
+
+async def list_responses(reader: Actor) -> list[str]:
+    return re.findall("responded to an objection: (.*)", (await reader.send("/meeting show M-1")).text)
+
+
+async def test_upgrade_puts_no_private_response_into_the_public_minutes(world: World) -> None:
+    ana, _, cleo, _ = await create_group(world)
+    await ana.send('/poll "Private?" method:consensus closes:"in 9 days"')
+    await publish_group(ana)
+    await ana.send('/poll "Public?" method:consensus closes:"in 9 days"')
+    await ana.send('/meet "Council" "in 1 hour"')
+    await world.advance(minutes=65)
+    await respond(ana, "ben", "P-1", 1, "The donor has left")
+    await respond(ana, "dan", "P-2", 2, WORDS)
+    await cleo.send(NOTE)
+
+    await approve_then_erase_cleo_and_upgrade(ana, WORDS)
+
+    assert await list_responses(ana) == ["The donor has left", WORDS]
+    assert await list_responses(world.get_actor("zora")) == [WORDS]
+
+
+@pytest.mark.parametrize(
+    ("noted_by", "expected"),
+    [("dan", ["Noted", WORDS, WORDS]), ("cleo", ["(text erased)"] * 3)],  # Of two lost texts, either may be a line's.
+)
+async def test_upgrade_gives_no_line_the_words_of_another(world: World, noted_by: str, expected: list[str]) -> None:
+    ana, _, cleo, _ = await create_group(world)
+    await ana.send('/poll "Adopt?" method:consensus closes:"in 9 days"')
+    await ana.send('/meet "Council" "in 1 hour"')
+    await world.advance(minutes=65)
+    for number, (objector, words) in enumerate((("ben", "Noted"), ("cleo", WORDS), ("dan", WORDS)), 1):
+        await respond(ana, objector, "P-1", number, words)
+    await world.get_actor(noted_by).send('/minutes add M-1 "Noted"')
+    await cleo.send(NOTE)
+
+    await approve_then_erase_cleo_and_upgrade(ana, "Noted", WORDS)
+
+    assert await list_responses(ana) == expected
