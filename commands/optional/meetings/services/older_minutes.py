@@ -6,10 +6,12 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from functools import cache
 from typing import Final
 
 from bot.contracts.interactions import UserLocale
 from bot.i18n import LazyText, Text, TextArg, map_text_args
+from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
 from commands.common.context import Context
 from commands.optional.meetings.domain import stored_minutes
@@ -23,12 +25,15 @@ from storage.optional.meetings import minutes as approved_minutes
 from storage.optional.meetings.meetings import Meeting
 from storage.optional.meetings.minutes import MinutesCopy
 from storage.polls import personnel
+from storage.services import contributions
+from storage.session import UnitOfWork
 
 COPY_OLDER_MINUTES_JOB = JobType[Meeting]("minutes copy", "meeting")
 
 _ERASED: Final = stored_minutes.make_placeholder("text", 0)
 """No audit entry has this number, so it reads as an erased text."""
 _TEXT_PLACEHOLDER: Final = re.compile(f"{PLACEHOLDER_PREFIX}(?!{PARTICIPANT_FIELD} |{QUESTION_FIELD} )")
+_NAME_PLACEHOLDER: Final = re.compile(f"{PLACEHOLDER_PREFIX}{PARTICIPANT_FIELD} ")
 
 
 def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
@@ -47,7 +52,7 @@ def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
         for poll in personnel.list_polls_about_people(tx, meeting.group_id)
         if poll.get_motion().audit_question
     ]
-    separate_equal_words = _make_separator(stored.text, by_line, make_placeholder_reader(tx, meeting))
+    separate_equal_words = _make_separator(tx, meeting, stored.text, by_line)
 
     def correct(text: str) -> str:
         text = stored_minutes.insert_placeholders(separate_equal_words(text), by_poll)
@@ -63,19 +68,20 @@ def copy_older_minutes(ctx: Context, meeting: Meeting) -> None:
 
 
 def _make_separator(
-    members_text: str, by_line: Mapping[LazyText, Mapping[str, str]], read: Callable[[TextArg], TextArg]
+    tx: UnitOfWork, meeting: Meeting, members_text: str, by_line: Mapping[LazyText, Mapping[str, str]]
 ) -> Callable[[str], str]:
     """Make a function that lets each line of a stored version refer to its own audit entry.
 
     Up to 0.8.0, equal words all referred to the last entry that had them. A line's own entry is that of a line in
     today's draft which reads the same apart from the personal text. The texts must be equal too, unless an erasure has
     taken one of them. Words that somebody else's erasure took come back only if no others could have stood there.
+    The draft lacks a hidden comment and a replaced wording. These are sought among the texts of whoever the line names.
 
     Args:
         members_text: The members' version. Only it has all lines, and so shows which words are missing.
         by_line: The draft's lines, as from `make_text_placeholders`.
-        read: It looks up a placeholder.
     """
+    read = make_placeholder_reader(tx, meeting)
     erased = read(_ERASED)
 
     def outline(line: LazyText) -> tuple[str, ...]:
@@ -88,29 +94,41 @@ def _make_separator(
     by_outline: defaultdict[tuple[str, ...], list[str]] = defaultdict(list)
     for line, placeholders in by_line.items():
         own = _replace_args(line, placeholders)
-        by_outline[outline(own)] += _list_text_placeholders(own) or [_ERASED]
+        by_outline[outline(own)] += _list_placeholders(own) or [_ERASED]
     shown = {read(each) for each in stored_minutes.find_placeholders(members_text)}
     lost: defaultdict[tuple[str, ...], set[str]] = defaultdict(set)
     for section in stored_minutes.deserialize_minutes(members_text).sections:
         for line in filter(None, (section.heading, *section.lines)):
-            lost[outline(line)].update(each for each in _list_text_placeholders(line) if read(each) == erased)
+            lost[outline(line)].update(each for each in _list_placeholders(line) if read(each) == erased)
+
+    @cache
+    def list_written(author: str) -> list[tuple[str, str]]:
+        number = ParticipantNumber(int(author.rsplit(maxsplit=1)[-1]))
+        values = contributions.iter_participant_values(tx, meeting.group_id, number)
+        return [(each.value, stored_minutes.make_placeholder(each.field, each.seq)) for each in values]
+
+    def find_by_author(line: LazyText, shared: str) -> str:
+        authors = _list_placeholders(line, _NAME_PLACEHOLDER)
+        own = [each for author in authors for text, each in list_written(author) if text == read(shared)]
+        return own[-1] if own and shared not in own else shared
 
     def find_own(line: LazyText, shared: str) -> str:
         candidates = by_outline[outline(line)]
         if shared in candidates:
             return shared
         if read(shared) != erased:
-            return next((each for each in candidates if read(each) in (read(shared), erased)), shared)
+            found = next((each for each in candidates if read(each) in (read(shared), erased)), None)
+            return found or find_by_author(line, shared)
         missing = [*{read(each): each for each in candidates if read(each) not in shown}.values()]
         return missing[0] if len(missing) == len(lost[outline(line)]) == 1 else shared
 
     def write_out(line: LazyText) -> LazyText:
-        return _replace_args(line, {each: read(each) for each in _list_text_placeholders(line) if read(each) != erased})
+        return _replace_args(line, {each: read(each) for each in _list_placeholders(line) if read(each) != erased})
 
     def correct(line: LazyText) -> LazyText:
         if any(iter_quoted_ids(line)):  # Such a line gives the title of a poll or a task, which is the group's.
             return write_out(line)
-        return _replace_args(line, {each: find_own(line, each) for each in _list_text_placeholders(line)})
+        return _replace_args(line, {each: find_own(line, each) for each in _list_placeholders(line)})
 
     def separate(stored: str) -> str:
         document = stored_minutes.deserialize_minutes(stored)
@@ -124,12 +142,12 @@ def _is_text_placeholder(arg: TextArg) -> bool:
     return isinstance(arg, str) and _TEXT_PLACEHOLDER.match(arg) is not None
 
 
-def _list_text_placeholders(line: LazyText) -> list[str]:
+def _list_placeholders(line: LazyText, kind: re.Pattern[str] = _TEXT_PLACEHOLDER) -> list[str]:
     found: list[str] = []
 
     def collect(arg: TextArg) -> TextArg:
-        if _is_text_placeholder(arg):
-            found.append(str(arg))
+        if isinstance(arg, str) and kind.match(arg):
+            found.append(arg)
         return arg
 
     map_text_args(line, collect)

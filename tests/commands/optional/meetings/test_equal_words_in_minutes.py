@@ -159,3 +159,28 @@ async def test_upgrade_gives_no_line_the_words_of_another(world: World, noted_by
     await approve_then_erase_cleo_and_upgrade(ana, "Noted", WORDS)
 
     assert await list_responses(ana) == expected
+
+
+@pytest.mark.parametrize("later", ['ana: /comment hide O-1 "Spam" confirmed:yes', 'ben: /object P-2 "Other words"'])
+async def test_an_erasure_takes_an_older_line_that_the_draft_no_longer_has(world: World, later: str) -> None:
+    ana, ben, cleo, _ = await create_group(world)
+    await publish_group(ana)
+    await ana.send('/call "The report" asks:comments closes:"in 9 days"')
+    await ana.send('/poll "Adopt?" method:consensus closes:"in 9 days"')
+    await ana.send('/meet "Council" "in 1 hour"')
+    await world.advance(minutes=65)
+    zora = world.get_actor("zora")
+    await zora.send(OBJECTION)
+    await ben.send(f'/object P-2 "{WORDS}"')
+    await cleo.send(NOTE)
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    await world.app.store.write(store_as_0_8_0_did)
+    name, line = later.split(": ")
+    await world.get_actor(name).send(line)
+    await upgrade(world)
+
+    for author in (zora, ben):
+        await author.send("/privacy erase confirmed:yes")
+
+    assert await list_lines_with_words(ana) == [f"Note 1 by cleo: {WORDS}"]
