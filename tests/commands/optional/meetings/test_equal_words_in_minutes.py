@@ -107,6 +107,22 @@ async def test_an_erasure_leaves_the_title_of_a_poll_or_a_task(
     assert "ben" not in line
 
 
+async def test_an_erasure_leaves_the_title_of_older_minutes(world: World) -> None:
+    ana, ben, *_ = await create_group(world)
+    await ana.send(f'/meet "{WORDS}" "in 1 hour"')
+    await world.advance(minutes=65)
+    await ben.send(NOTE)
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    title, _ = await list_lines_with_words(ana)
+    await world.app.store.write(store_as_0_8_0_did)
+    await upgrade(world)
+
+    await ben.send("/privacy erase confirmed:yes")
+
+    assert await list_lines_with_words(ana) == [title]
+
+
 async def respond(ana: Actor, objector: str, poll: str, number: int, words: str) -> None:
     await ana.world.get_actor(objector).send(f'/objection raise {poll} text:"Worry {number}"')
     await ana.send(f'/objection respond O-{number} "{words}" resolution:unchanged')
@@ -159,6 +175,27 @@ async def test_upgrade_gives_no_line_the_words_of_another(world: World, noted_by
     await approve_then_erase_cleo_and_upgrade(ana, "Noted", WORDS)
 
     assert await list_responses(ana) == expected
+
+
+async def test_upgrade_gives_no_words_to_a_response_that_the_draft_no_longer_has(world: World) -> None:
+    ana, _, cleo, _ = await create_group(world)
+    await publish_group(ana)
+    await ana.send('/call "The report" asks:comments closes:"in 9 days"')
+    await ana.send('/meet "Council" "in 1 hour"')
+    await world.advance(minutes=65)
+    for number, (author, words) in enumerate((("zora", "Noted"), ("dan", WORDS)), 1):
+        await respond(ana, author, "P-1", number, words)
+        await cleo.send(f'/minutes add M-1 "{words}"')
+    await ana.send("/meeting adjourn")
+    await ana.send("/minutes approve M-1 confirmed:yes")
+    for words in ("Noted", WORDS):
+        await world.app.store.write(partial(store_as_0_8_0_did, words=words))
+    await cleo.send("/privacy erase confirmed:yes")
+    await ana.send('/comment hide O-1 "Spam" confirmed:yes')
+
+    await upgrade(world)
+
+    assert len(await list_lines_with_words(ana)) <= 1  # Only the response to Dan had the words.
 
 
 @pytest.mark.parametrize("later", ['ana: /comment hide O-1 "Spam" confirmed:yes', 'ben: /object P-2 "Other words"'])
