@@ -3,6 +3,8 @@
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 
+import pytest
+
 from adapters.console.simulation import advance_clock
 from bot.system import VirtualClock
 from tests.adapters.discord.simulation import open_simulation
@@ -68,6 +70,7 @@ async def test_decision_reads_from_its_start_in_slack(rig: SlackRig) -> None:
     assert_reads_in_order(await read_decision(run, advance, {name: user.id for name, user in users.items()}))
 
 
+@pytest.mark.slow
 async def test_decision_reads_from_its_start_on_discord(pooled_database_url: str) -> None:
     async with open_simulation(pooled_database_url) as server:
         users = {name: server.add_user(name, can_manage_channels=name == "ana") for name in NAMES}

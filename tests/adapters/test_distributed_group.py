@@ -102,6 +102,7 @@ async def platforms(slack: FakeSlack, pooled_database_url: str) -> AsyncIterator
     await server.stop()
 
 
+@pytest.mark.slow
 async def test_everybody_gets_one_daily_message_at_their_own_hour_and_misses_nothing(platforms: Platforms) -> None:
     site = platforms.site
 

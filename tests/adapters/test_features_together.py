@@ -66,6 +66,7 @@ async def test_slack_elects_by_seats_and_removes_a_delegate_during_a_holiday_vot
     assert button["text"]["text"].endswith("… Passed by vote, 2 to 0."), "a long label keeps its outcome"
 
 
+@pytest.mark.slow
 @pytest.mark.threads
 async def test_discord_elects_by_seats_and_shuts_a_delegate_out_during_a_holiday_vote(discord: Simulation) -> None:
     ana, ben = await create_discord_group(discord)

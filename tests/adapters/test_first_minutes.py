@@ -100,6 +100,7 @@ async def test_quoted_line_works_in_a_mention(rig: Any, pooled_database_url: str
     assert read_column(pooled_database_url, "SELECT question FROM poll") == {"Best day"}
 
 
+@pytest.mark.slow
 async def test_call_of_forty_is_written_up_and_corrected(chat: Chat, pooled_database_url: str) -> None:
     """Ben is participant 2, Cleo 3 and John Smith 4."""
     await prepare(chat)

@@ -143,6 +143,7 @@ def test_every_command_at_its_limits_fits_in_a_request() -> None:
     assert [path for path, size in SIZES.items() if 12 * size + room_for_names_and_tokens > MAX_BODY_BYTES] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", [path for path, size in SIZES.items() if size > 20_000 and path != "group create"])
 async def test_large_form_at_its_limits_can_be_sent_and_sent_again(site: Site, path: str) -> None:
     """The form that comes back has hidden values, which count too."""
@@ -182,6 +183,7 @@ async def test_everybody_in_a_large_group_can_be_ticked(site: Site) -> None:
     assert "at most 500 names" in refusal.text
 
 
+@pytest.mark.slow
 async def test_longest_list_of_unknown_people_is_refused_without_a_fault(world: World) -> None:
     """The ligature becomes 18 characters in a search, and a database limits the length of a pattern."""
     ana, *_ = await create_group(world)

@@ -168,6 +168,7 @@ async def test_losing_the_role_and_its_channel_leaves_the_recall(driver: Platfor
     assert re.search("You voted|recorded", await driver.run_command("eve", "vote P-1 yes", private=True))
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 @pytest.mark.parametrize(
     ("loss", "days"),

@@ -195,6 +195,7 @@ def test_every_edit_command_has_a_case() -> None:
     assert edits >= {path for path in SIGNATURES if path.endswith(("edit", "settings", "series"))}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 async def test_open_form_reverses_nothing(driver: FormDriver, pooled_database_url: str, name: str) -> None:
     case = CASES[name]
@@ -345,6 +346,7 @@ async def test_open_record_form_puts_nobody_back(driver: FormDriver, pooled_data
         assert read_column(pooled_database_url, f"SELECT participant_number FROM {table}") == {1, 2}
 
 
+@pytest.mark.slow
 async def test_doubtful_list_becomes_boxes_and_a_correction_asks(driver: FormDriver, pooled_database_url: str) -> None:
     await prepare(driver, HELD)
     form = await driver.open("minutes write", {"meeting": "M-1"})

@@ -115,6 +115,7 @@ async def test_a_program_proposes_a_kind_of_decision(site: Site) -> None:
     assert [kind["name"] for kind in (await client.get("rules"))["kinds"]] == ["Late change"]
 
 
+@pytest.mark.slow
 async def test_page_tells_a_delegate_under_a_new_name_how_to_get_the_seat(site: Site) -> None:
     ana = await create_web_group(site)
     amina = await add_web_member(site)

@@ -1,5 +1,7 @@
 """Autocomplete suggests only the entities that the user can apply the command to now."""
 
+import pytest
+
 from bot.framework.params import EntityParam
 from bot.framework.signature import get_signature
 from commands import FEATURES
@@ -118,6 +120,7 @@ async def test_only_applicable_action_items_and_reminders_are_suggested(world: W
     assert await get_suggestions(dan, "reminder snooze") == ""
 
 
+@pytest.mark.slow
 async def test_only_applicable_rotations_and_turns_are_suggested(world: World) -> None:
     actors, order = await start_rotation(world)
     first, _, third = order[:3]

@@ -110,6 +110,7 @@ async def play_history(database: Path, seed: int, *, is_set_up: bool, has_bystan
         await world.simulation.close()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_set_up", [False, True])
 @pytest.mark.seeds(1, fuzz=10)
 async def test_bystanders_change_no_roll_quorum_outcome_or_turn(

@@ -109,6 +109,7 @@ async def test_a_rewording_after_a_removal_keeps_the_seat_of_the_removed(world: 
     assert "4 of 4 organisations voted." in result
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 async def test_organisations_elect_officers_at_a_meeting_during_a_holiday(world: World) -> None:
     ana, ada, ben, cy, dan = await create_forum(world)

@@ -201,6 +201,7 @@ async def test_a_series_that_nobody_touches_stays_as_it_is(world: World, kind: s
     assert await run_three_periods(world, kind) == (False, False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("case", "answer"),
     [

@@ -211,6 +211,7 @@ async def test_hundred_tasks_fit_in_a_chat(world: World) -> None:
     assert len(await world.read_db(list_tasks)) == 100
 
 
+@pytest.mark.slow
 async def test_facilitator_assigns_a_hundred_tasks_in_the_browser(site: Site) -> None:
     ana = await create_web_group(site)
     await ana.send("/member add @ben role:facilitator")

@@ -83,6 +83,7 @@ async def test_exceeded_poll_quota_is_reported_before_the_form_opens(world: Worl
     assert "You already have 1 open poll." in (await hal.send("/poll", expect="refusal")).text
 
 
+@pytest.mark.slow
 async def test_group_is_limited_to_a_hundred_open_polls(world: World) -> None:
     ana, *_ = await create_group(world)
     await admit_newcomer(world)

@@ -68,6 +68,7 @@ async def test_poll_that_closed_after_the_backup_resumes_and_its_voters_are_told
         await assert_verified(world)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("hours", "time"), [(30, "Fri 4 15:00"), (62, "Sat 5 23:00")])
 async def test_all_voters_hear_of_a_restore_together_and_in_one_message(tmp_path: Path, hours: int, time: str) -> None:
     async with open_chat_and_email_world(f"sqlite:///{tmp_path / 'tea.db'}", START) as tea:

@@ -105,6 +105,7 @@ def to_words(text) -> str:
     return format_plain_text(text, UserLocale("en"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("state", RecordState)
 async def test_every_view_of_a_record_states_its_standing(site: Site, state: RecordState) -> None:
     world = site.world
@@ -174,6 +175,7 @@ ana: decision supersede D-1 by:D-2
     assert {"page ", "page /actions", "page /A-1", "page /search?q=float", "page /digest"} <= stating
 
 
+@pytest.mark.slow
 async def test_inbox_overview_and_digest_name_the_same_duties(site: Site) -> None:
     world = site.world
     await play(world, DUTIES)

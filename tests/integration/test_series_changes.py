@@ -42,6 +42,7 @@ def make_times(day: int, timezone: str) -> list[datetime]:
     return [datetime(2026, 12, day, 15, tzinfo=ZoneInfo(timezone))] * len(TIME_COLUMNS)
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 @pytest.mark.parametrize("timezone", ["America/Los_Angeles", "Pacific/Auckland"])
 async def test_a_new_time_zone_repeats_no_date(world: World, timezone: str) -> None:
@@ -67,6 +68,7 @@ async def test_a_date_whose_new_time_has_passed_is_not_skipped(world: World) -> 
     assert await read_next_times(world) == make_times(8, "Asia/Tokyo")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "departure",
     ["ben leaves", "ben: /member leave confirmed:yes", "ana: /member remove @ben reason:Moved confirmed:yes"],

@@ -81,6 +81,7 @@ async def test_text_that_is_no_title_is_kept_for_review(world: World) -> None:
     assert "Sent by post" in (await ana.click("Edit", expect="prompt")).text
 
 
+@pytest.mark.slow
 async def test_title_is_compared_beyond_the_reach_of_autocomplete(world: World) -> None:
     ana, *_ = await create_group(world)
     for title in ("Launch", "Budget", *(f"Call {number}" for number in range(25)), "Budget"):

@@ -92,6 +92,7 @@ async def read_view(actor: Actor, line: str) -> str:
     return (await actor.send(line)).text.partition("Audit log hash")[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("view", EDITS)
 async def test_undo_restores_what_was_shown(world: World, view: str) -> None:
     ana, *_ = await add_items(world)

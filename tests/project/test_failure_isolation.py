@@ -53,6 +53,7 @@ def pytest_runtest_logfinish():
 """
 
 
+@pytest.mark.slow
 def test_interrupted_parallel_run_prints_its_failures(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("PYTEST_XDIST_WORKER", raising=False)
     (tmp_path / "conftest.py").write_text(INTERRUPTING_PLUGIN, encoding="utf-8")

@@ -51,6 +51,7 @@ def filled(filled_file: tuple[Path, datetime], tmp_path: Path) -> Database:
     return load_filled_file(path, f"sqlite:///{tmp_path}/source.db")
 
 
+@pytest.mark.slow
 def test_round_trip_keeps_every_row_and_id_counter(
     filled: Database, databases: DatabasePool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

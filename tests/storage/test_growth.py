@@ -16,6 +16,7 @@ def without_wake_up_check(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("CONVENOR_CHECK_WAKE_UPS", raising=False)
 
 
+@pytest.mark.slow
 async def test_cost_does_not_grow_with_other_groups_and_old_cards(tmp_path: Path) -> None:
     few, many = await measure_by_size(tmp_path)
     ratios = {name: many[name] / few[name] for name in few}

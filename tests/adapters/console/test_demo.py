@@ -16,6 +16,7 @@ from tests.support.harness import World
 from tests.support.processes.program import run_convenor
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "fr"])
 async def test_every_step_succeeds_and_produces_its_excerpts(pooled_database_url: str, language: str) -> None:
     world = World(pooled_database_url)
@@ -54,6 +55,7 @@ async def test_demo_lasts_under_a_minute_and_fits_120_lines_of_78_columns(pooled
     assert ["", ""] not in [lines[index : index + 2] for index in range(len(lines) - 1)]
 
 
+@pytest.mark.slow
 def test_suggested_commands_match_the_installation(tmp_path: Path) -> None:
     assert "  make run " in run_convenor("demo", folder=tmp_path, PATH=str(tmp_path)).stdout
     (tmp_path / "convenor").touch(0o755)

@@ -101,6 +101,7 @@ async def test_malformed_event_does_not_stop_bot(discord_bot: DiscordHarness) ->
     assert (await ana.run_command("inbox")).text, "the bot reconnects after a fatal frame"
 
 
+@pytest.mark.slow
 async def test_post_is_retried_after_rate_limit_and_server_error(discord_bot: DiscordHarness, ana: DiscordUser) -> None:
     limited = {"message": "You are being rate limited.", "retry_after": 1.2, "global": False}
     discord_bot.server.faults += [

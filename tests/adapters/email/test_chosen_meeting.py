@@ -42,6 +42,7 @@ def list_uids(emails: list[EmailMessage]) -> list[str]:
     return [uid for file in files for uid in re.findall(r"UID:(\S+)", file)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("days", [pytest.param(0, id="open"), pytest.param(10, id="closed for over a week")])
 async def test_member_and_invitee_hear_of_the_chosen_time(site: Site, ana: Actor, days: int) -> None:
     await receive(site, days)
@@ -53,6 +54,7 @@ async def test_member_and_invitee_hear_of_the_chosen_time(site: Site, ana: Actor
     await assert_verified(site.world)
 
 
+@pytest.mark.slow
 async def test_calendars_get_one_entry_from_a_late_choice_to_the_cancellation(site: Site, ana: Actor) -> None:
     await receive(site, days=3)
     emails = []

@@ -107,6 +107,7 @@ async def test_declining_removes_invitee_and_blocks_reinvitation(site: Site) -> 
     assert not await collect_emails(site, days=7)
 
 
+@pytest.mark.slow
 async def test_bulk_invitations_pause_until_three_accept_and_when_many_bounce(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)

@@ -28,6 +28,7 @@ async def mailbox(pooled_database_url: str) -> AsyncIterator[ReplyMailbox]:
         yield mailbox
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("wait_seconds", [10, 0], ids=["quick server", "slow server"])
 async def test_invitations_stay_within_the_limit_on_connections(
     site: Site, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture, wait_seconds: int
@@ -43,6 +44,7 @@ async def test_invitations_stay_within_the_limit_on_connections(
     assert "not sent" not in caplog.text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("emails_per_connection", "max_logins"), [(1000, MAX_CONNECTIONS), (5, 4 + MAX_CONNECTIONS)])
 async def test_mailing_reuses_its_connections(
     site: Site, caplog: pytest.LogCaptureFixture, emails_per_connection: int, max_logins: int

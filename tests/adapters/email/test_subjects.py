@@ -49,6 +49,7 @@ async def test_receipt_has_a_short_headline(site: Site) -> None:
     assert "It omits maps." in get_email_text(receipt)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("role", "date"), [("note-taker", "began on Tue 8 Dec"), ("facilitator", "until Mon 14 Dec")])
 async def test_email_of_a_running_turn_gives_its_dates_and_can_decline_it(site: Site, role: str, date: str) -> None:
     ana = await create_web_group(site)

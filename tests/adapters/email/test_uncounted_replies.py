@@ -52,6 +52,7 @@ async def read_result(ana: Actor, poll: str = "P-1") -> str:
     return await read(ana, f"/poll {poll}")
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 @pytest.mark.parametrize("command", ["consensus", "agreed present:all"])
 async def test_no_view_says_that_nobody_objected(mailbox: ReplyMailbox, command: str) -> None:
@@ -108,6 +109,7 @@ async def test_reply_about_several_polls(mailbox: ReplyMailbox, text: str, count
     assert (await read(ana, "/inbox")).count(QUESTION) == count
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["entered", "page", "same vote on the page", "comment"])
 async def test_an_answer_settles_the_reply(mailbox: ReplyMailbox, way: str) -> None:
     ana, email = await ask(mailbox)

@@ -27,6 +27,7 @@ async def assert_offers_work(client: Client, database_url: str, at_least: int) -
     assert len(presser.pressed) > at_least, "the crawl ended early"
 
 
+@pytest.mark.slow
 async def test_offers_in_slack(slack: FakeSlack, pooled_database_url: str) -> None:
     async with open_rig(slack, pooled_database_url, web=LINKS) as rig:
         await assert_offers_work(SlackClient(rig), pooled_database_url, 600)
@@ -38,5 +39,6 @@ async def test_offers_in_discord(pooled_database_url: str) -> None:
     simulation.env.raise_errors()
 
 
+@pytest.mark.slow
 async def test_offers_in_pages_and_emails(site: Site, pooled_database_url: str) -> None:
     await assert_offers_work(BrowserClient(site), pooled_database_url, 500)

@@ -81,6 +81,7 @@ async def fill_inbox(ana: SlackUser, ben: SlackUser, count: int = 4, language: s
         await ben.run_command(f'object P-{number} text:"{make_text(500, language)}" confirmed:yes')
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", list_languages())
 async def test_largest_inbox_is_the_same_as_over_http(
     rig: SlackRig, ana: SlackUser, ben: SlackUser, language: str

@@ -53,6 +53,7 @@ async def test_vote_is_committed_before_it_is_acknowledged(slack: FakeSlack, rig
             assert database.execute("SELECT count(*) FROM ballot").fetchone() == (number,)
 
 
+@pytest.mark.slow
 async def test_slow_database_does_not_delay_acknowledgement(
     slack: FakeSlack, bot: BotProcess, users: tuple[SlackUser, SlackUser]
 ) -> None:
@@ -69,6 +70,7 @@ async def test_slow_database_does_not_delay_acknowledgement(
     )
 
 
+@pytest.mark.slow
 async def test_slow_submission_shows_progress_then_the_reply(
     slack: FakeSlack, bot: BotProcess, users: tuple[SlackUser, SlackUser]
 ) -> None:
@@ -83,6 +85,7 @@ async def test_slow_submission_shows_progress_then_the_reply(
     await wait_for_card(slack, "Slow?")
 
 
+@pytest.mark.slow
 async def test_blocked_post_is_reported_and_delivered_later(slack: FakeSlack, bot: BotProcess) -> None:
     slack.bot_channels = set()
     await bot.start()
@@ -110,6 +113,7 @@ async def test_blocked_post_is_reported_and_delivered_later(slack: FakeSlack, bo
 # Unknown outcomes and rate limits
 
 
+@pytest.mark.slow
 async def test_resent_post_is_marked_as_a_possible_repeat(slack: FakeSlack, users: tuple[SlackUser, SlackUser]) -> None:
     ana, _ = users
     slack.faults["chat.postMessage"].append(InjectedFault(503, takes_effect=True))
@@ -120,6 +124,7 @@ async def test_resent_post_is_marked_as_a_possible_repeat(slack: FakeSlack, user
     )
 
 
+@pytest.mark.slow
 async def test_rate_limit_is_respected_without_blocking_others(
     slack: FakeSlack, users: tuple[SlackUser, SlackUser]
 ) -> None:
@@ -136,6 +141,7 @@ async def test_rate_limit_is_respected_without_blocking_others(
 # Connection and shutdown
 
 
+@pytest.mark.slow
 async def test_socket_reconnects_after_disconnect_and_abort(
     slack: FakeSlack, bot: BotProcess, users: tuple[SlackUser, SlackUser]
 ) -> None:
@@ -152,6 +158,7 @@ async def test_socket_reconnects_after_disconnect_and_abort(
     assert (await ana.run_command("inbox")).text
 
 
+@pytest.mark.slow
 async def test_running_requests_finish_at_shutdown(
     slack: FakeSlack, bot: BotProcess, users: tuple[SlackUser, SlackUser]
 ) -> None:

@@ -144,6 +144,7 @@ WITHOUT_RECEIPT = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", CASES)
 async def test_request_is_answered_without_a_session(site: Site, kind: str) -> None:
     case = CASES[kind]

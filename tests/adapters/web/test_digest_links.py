@@ -20,6 +20,7 @@ async def test_review_lists_the_tasks_that_are_long_overdue(site: Site) -> None:
     assert page.dom.list_texts("main a.title") == ["Draft the budget"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_coordinator", [True, False])
 async def test_digests_email_can_stop_only_the_digest(site: Site, *, is_coordinator: bool) -> None:
     ana, *_ = await create_group(site.world)

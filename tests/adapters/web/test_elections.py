@@ -3,6 +3,8 @@
 import json
 import re
 
+import pytest
+
 from tests.support.samples.sample_member_lists import OPENSLIDES
 from tests.support.scenarios.invitations import HLA, KAJA, collect_emails, open_draft_poll
 from tests.support.scenarios.offices import advance_past_poll, cast_ballots, open_nominations
@@ -11,6 +13,7 @@ from tests.support.scenarios.web_sessions import request_link, sign_in, submit_c
 from tests.support.web.site import Site, get_email_link, get_email_text
 
 
+@pytest.mark.slow
 async def test_imported_members_nominate_vote_and_get_the_result(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)

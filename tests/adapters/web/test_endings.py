@@ -62,6 +62,7 @@ async def submit_line(client: WebClient, token: str, line: str) -> WebPage:
     return page
 
 
+@pytest.mark.slow
 @pytest.mark.sqlite
 async def test_every_writing_command_ends_with_a_toast_or_in_a_sheet(
     site: Site, monkeypatch: pytest.MonkeyPatch

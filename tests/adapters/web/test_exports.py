@@ -81,6 +81,7 @@ async def test_meetings_and_requests_have_their_own_dates(site: Site, amina: Web
     assert request.items() <= combined[1].items()
 
 
+@pytest.mark.slow
 async def test_file_ends_at_its_limit_however_many_rows_it_reads_at_once(
     site: Site, amina: WebClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -60,6 +60,7 @@ async def test_guides_are_accessible_on_a_phone(site: Site, browser: Browser) ->
             assert await measure_overflow(page) <= 0
 
 
+@pytest.mark.slow
 async def test_every_browser_path_in_the_guides_works(site: Site) -> None:
     """Click the bold labels of each instruction in order, and find the fields that it then names."""
     await (six := EmailUpdatesGroup(site)).create()

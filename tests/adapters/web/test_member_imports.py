@@ -84,6 +84,7 @@ def test_list_starting_with_a_name_has_no_header_row() -> None:
     assert not PastedMemberList("Kaja, government\nBen, ben@example.org\nChi, chi@example.org").is_table
 
 
+@pytest.mark.slow
 async def test_preview_lists_unused_columns_and_skipped_rows(site: Site) -> None:
     ana = await create_web_group(site, is_public=False)
     await open_draft_poll(site)

@@ -54,6 +54,7 @@ async def test_former_member_is_warned_once_then_erased(retention_site: Site) ->
     await ana.send("/member add @ben government")  # He did not ask to be kept off lists.
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/privacy keep", "/join government"])
 async def test_responding_or_rejoining_cancels_erasure(retention_site: Site, line: str) -> None:
     _, ben = await set_up_former_member(retention_site)
@@ -91,6 +92,7 @@ async def set_up_removed_email_member(retention_site: Site) -> None:
     await ana.send('/member remove "Kaja Petersen" reason:"Moved on"')
 
 
+@pytest.mark.slow
 async def test_erasure_waits_until_warning_is_delivered(retention_site: Site) -> None:
     await set_up_removed_email_member(retention_site)
     world = retention_site.world
@@ -112,6 +114,7 @@ async def test_erasure_waits_until_warning_is_delivered(retention_site: Site) ->
     assert not await is_in_audit_log(world, "Kaja")
 
 
+@pytest.mark.slow
 async def test_erasure_waits_during_smtp_outage(retention_site: Site) -> None:
     await set_up_removed_email_member(retention_site)
     retention_site.mail_server.is_down = True
@@ -182,6 +185,7 @@ async def test_coordinator_without_private_messages_is_mentioned(retention_site:
     assert "Noor Haddad." in (await ana.send("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_late_bounce_postpones_erasure_despite_another_account(retention_site: Site) -> None:
     await set_up_removed_email_member(retention_site)
     world = retention_site.world

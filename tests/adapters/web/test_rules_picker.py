@@ -71,6 +71,7 @@ async def test_change_is_put_to_a_vote_after_the_first_decision(site: Site, emai
     assert await get_preset_in_force(site) == "consent"
 
 
+@pytest.mark.slow
 async def test_charter_proposal_includes_selected_preset_and_overrides(email_group: EmailGroup) -> None:
     await add_group_activity(email_group)
     hana, form = email_group.hana, await email_group.hana.get(f"{GROUP_PATH}/ask/charter.propose")

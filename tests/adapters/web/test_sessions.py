@@ -549,6 +549,7 @@ async def test_the_button_after_joining_asks_for_the_invited_address(site: Site)
 # Invitations
 
 
+@pytest.mark.slow
 async def test_daily_invitation_limit_applies_per_person_across_groups(pooled_database_url: str) -> None:
     async with open_site(pooled_database_url, CONVENOR_START="everybody") as site:
         ana, ben = site.world.get_actors("ana", "ben")

@@ -39,6 +39,7 @@ def run_capped(folder: Path, mebibytes: int, *arguments: str) -> str:
     return result.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux caps a process's memory")
 @pytest.mark.parametrize(
     ("mebibytes", "arguments", "message"),

@@ -33,6 +33,7 @@ async def test_platform_is_probed_with_exponential_backoff(outbox: OutboxHarness
     assert (await list_outages(outbox))[0].started_at == START
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("outcome", DeliveryOutcome)
 async def test_every_message_is_delivered_once_after_a_long_outage(
     outbox: OutboxHarness, outcome: DeliveryOutcome

@@ -119,6 +119,7 @@ def test_parameters_are_translated_before_markup_escapes_the_quotes() -> None:
     assert r'texte:"\" due:now" “due:then” échéance:friday' in written
 
 
+@pytest.mark.slow
 @in_sample_languages
 @settings(max_examples=500)
 @given(data=st.data())
@@ -151,6 +152,7 @@ def is_range(prepared: PreparedCommand[UnitOfWork]) -> bool:
     return {"since", "until"} <= prepared.raw_arguments.keys()
 
 
+@pytest.mark.slow
 @in_sample_languages
 @settings(max_examples=500)
 @given(data=st.data())

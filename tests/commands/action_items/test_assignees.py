@@ -66,6 +66,7 @@ async def test_progress_note_is_shown_in_the_details_and_the_digest(world: World
     assert "Draft · ben, Tue 1 Dec: “Half done”" in (await cleo.send("/digest show")).text
 
 
+@pytest.mark.slow
 async def test_number_of_owners_is_limited(world: World) -> None:
     (ana,) = await create_group(world, members={"ana": GOVERNMENT})
     member_list = " | ".join(f"@m{number}, government" for number in range(200))

@@ -2,11 +2,14 @@
 
 from datetime import timedelta
 
+import pytest
+
 from tests.commands.digests.test_digests import list_digests, local_to_utc, open_weekly_poll
 from tests.support.harness import World
 from tests.support.scenarios.groups import create_group
 
 
+@pytest.mark.slow
 async def test_digest_keeps_its_local_time_across_daylight_saving(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send("/group settings zone:Europe/Paris")

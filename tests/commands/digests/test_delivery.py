@@ -38,6 +38,7 @@ async def test_digest_is_sent_during_an_absence(tea: ChatAndEmailWorld) -> None:
     assert tea.list_times("ana", "Adopt? · Passed") == ["Mon 7 09:00"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [4, 7])
 async def test_digest_lists_up_to_five_decisions(tea: ChatAndEmailWorld, count: int) -> None:
     await tea.send("ana", '/poll open "Still open?" closes:"8 december 12:00"')

@@ -59,6 +59,7 @@ def compare(ctx) -> set[str]:
     return asking
 
 
+@pytest.mark.slow
 @pytest.mark.all_modules
 async def test_digest_has_every_request_of_the_inbox(world: World) -> None:
     actors = await create_group(world)

@@ -77,6 +77,7 @@ def outline_digest(text: str) -> str:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.all_modules
 async def test_crowded_digest_keeps_its_order_and_counts_what_it_leaves_out(
     world: World, snapshot: SnapshotAssertion

@@ -155,6 +155,7 @@ async def test_objector_is_asked_whether_an_edit_resolves_it(world: World, has_r
     assert "Passed." in await read_result(ana)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("charter", ["", "balanced confirmed:yes", "roberts-majority"])
 async def test_blocked_poll_rejects_nothing_where_a_vote_can_follow(world: World, charter: str) -> None:
     ana, ben, cleo, *_ = await create_five(world, charter)
@@ -238,6 +239,7 @@ async def test_absences_do_not_lower_the_half_that_must_be_reached(world: World)
     assert "No decision. Only 2 of 5" in await read_result(ana)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ending", ["/objection withdraw O-1", "/objection resolve O-1", "/vote P-1 agree"])
 async def test_supporters_get_time_to_object_if_an_objection_ends_late(world: World, ending: str) -> None:
     ana, ben, cleo, *_ = await create_five(world)

@@ -42,6 +42,7 @@ async def change_rules(coordinator: Actor, overrides: str) -> str:
     return (await coordinator.send("/inbox")).text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("old", "new"), CHANGES)
 async def test_waiting_poll_equals_one_that_is_written_after_the_change(world: World, old: str, new: str) -> None:
     houses = [house.name for preset in (old, new) for house in load_presets()[preset].list_named_houses()]

@@ -192,6 +192,7 @@ async def check_history(world: World, rules: str, seed: int) -> None:
 
 
 # In these, too few can be reached, a turn ends after **Agree**, and a turn ends after a chair's own record.
+@pytest.mark.slow
 @pytest.mark.parametrize(("rules", "seed"), [("majority", 3), ("balanced", 4), (IETF, 78)])
 async def test_outcome_is_what_the_card_said(world: World, rules: str, seed: int) -> None:
     await check_history(world, rules, seed)

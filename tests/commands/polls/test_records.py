@@ -189,6 +189,7 @@ async def test_attendees_can_be_listed_by_plain_names(world: World, names: str) 
     assert await world.read_db(lambda tx: agreements.get_attendee_numbers(tx, 1)) == {1, 2, 3}
 
 
+@pytest.mark.slow
 async def test_note_taker_can_write_up_a_whole_meeting(world: World) -> None:
     _, ben, *_ = await set_up_group(world)
     world.app.engine.registry.enforces_quotas = True

@@ -14,6 +14,7 @@ from tests.support.harness import World
 QUORUMS = ("quorum=10%", "quorum=100%", "decision_quorum=100%", "roll_quorum=2/3", "quorum=1/2")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(10))
 async def test_everything_counts_seats(world: World, seed: int) -> None:
     random = Random(seed)

@@ -73,6 +73,7 @@ def read_cards(world: World) -> list[str]:
     return [" ".join(format_response(Reply(card.blocks)).split()) for card in cards]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("preset", load_presets())
 async def test_each_way_ends_as_its_card_promised(world: World, preset: str) -> None:
     choices, stakeholders = {"ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL}, ""

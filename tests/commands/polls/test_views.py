@@ -246,6 +246,7 @@ async def test_undo_deletes_the_card(world: World, twelve_members: list[Actor]) 
         world.get_message("P-1")
 
 
+@pytest.mark.slow
 async def test_results_of_many_polls_are_batched_into_few_posts(world: World) -> None:
     ana, *_ = await create_group(world)
     await send_batch(world, ((ana, f'/poll "Tea {number}?" friday') for number in range(32)))

@@ -1,9 +1,12 @@
 """A year of recurring reminders, across the changes of the clocks."""
 
+import pytest
+
 from tests.commands.reminders.test_reminders import add_three_members
 from tests.support.harness import World
 
 
+@pytest.mark.slow
 async def test_weekly_reminders_survive_daylight_saving_in_three_timezones(world: World) -> None:
     ana, ben, cleo = await add_three_members(world)
     await ben.send('/settings zone:"New York"')

@@ -15,6 +15,7 @@ from tests.support.scenarios.rotations import ROTATION_MEMBERS, WEEK
 PARIS = ZoneInfo("Europe/Paris")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("start_date", [datetime(2027, 3, 14, tzinfo=UTC), datetime(2027, 10, 17, tzinfo=UTC)])
 async def test_turns_keep_their_local_time_across_daylight_saving(world: World, start_date: datetime) -> None:
     """Turns start on Sundays at 02:30. In spring that time is skipped once, and the turn starts at 03:00."""

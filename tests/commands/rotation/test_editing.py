@@ -128,6 +128,7 @@ async def test_several_members_are_added_at_once(world: World) -> None:
     assert set(await list_turn_holders(world)) == {first.name}
 
 
+@pytest.mark.slow
 async def test_rotation_that_starts_months_after_another_keeps_its_plan(world: World) -> None:
     people, _ = await start_rotation(world)
     await people["zed"].send('/rotation create "scribe" "every tuesday" starts:2027-06-15')

@@ -43,6 +43,7 @@ async def test_invalid_rotation_commands_are_rejected(world: World) -> None:
         assert expected in response.text
 
 
+@pytest.mark.slow
 async def test_nobody_holds_two_roles_at_the_same_time(world: World) -> None:
     zed, *_ = await create_group(world, members={"zed": "", "ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL})
     await zed.send(CREATE_ROTATION_LINE)

@@ -2,6 +2,7 @@
 
 from datetime import timedelta
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view, render_notation
@@ -22,6 +23,7 @@ async def create_weekly_rotation(world: World) -> tuple[Actor, list[str]]:
     return zed, (await list_turn_holders(world))[:4]
 
 
+@pytest.mark.slow
 async def test_rotation_overview_matches_approved_view(world: World, snapshot: SnapshotAssertion) -> None:
     zed, (first, second, third, fourth) = await create_weekly_rotation(world)
     await world.advance(days=8)

@@ -172,6 +172,7 @@ async def test_turn_for_a_past_meeting_needs_neither_cover_nor_a_volunteer(world
     assert (await list_turn_holders(world))[:2] == ["ana", "cleo"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("role", "days"), [("facilitator", 3), ("scribe", 0), ("scribe", 3)])
 async def test_eager_volunteer_wins_no_turns_for_their_stakeholder_group(world: World, role: str, days: int) -> None:
     """Ana volunteers each Tuesday or Friday, in the first or the second half of the running turn."""

@@ -126,6 +126,7 @@ async def test_examples_in_the_guide_work(site: Site, tmp_path: Path) -> None:
     assert (polls["items"][0]["question"], action_item["assignees"][0]["name"]) == ("Where do we meet?", "ana")
 
 
+@pytest.mark.slow
 async def test_generated_client_opens_a_poll_votes_and_reads_the_result(site: Site, tmp_path: Path) -> None:
     tokens = [(await create_api_client(site, actor)).token for actor in await create_group(site.world)]
     (tmp_path / "config.json").write_text('{"post_hooks": [], "http_timeout": 60}')

@@ -127,6 +127,7 @@ async def test_a_postponed_meeting_is_announced_before_its_former_time(tea: Chat
     assert tea.list_times("ben", "Moved to") == ["Sat 5 15:00"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("polls", "messages"), [(6, 1), (23, 2)])
 async def test_reminders_name_every_closing_poll(tea: ChatAndEmailWorld, polls: int, messages: int) -> None:
     for number in range(polls):
@@ -316,6 +317,7 @@ async def test_poll_opened_on_saturday_is_emailed_on_monday(tea: ChatAndEmailWor
     assert tea.list_times("ben", "Draft") == ["Mon 7 09:00"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "times"),
     [
@@ -452,6 +454,7 @@ async def test_a_message_without_a_shared_server_takes_the_next_route(tea: ChatA
     assert await read_outcomes(tea, "ben") == [("new", "failed", "no_shared_server"), ("new", "sent", "fallback")]
 
 
+@pytest.mark.slow
 async def test_nothing_is_lost_or_repeated_when_a_platform_is_down_for_days(tea: ChatAndEmailWorld) -> None:
     await tea.send("ana", '/action add "Draft" who:@ben')
     await tea.send("ana", '/poll open "Too late?" closes:"3 december 12:00" binding:no quorum:1')
@@ -526,6 +529,7 @@ async def test_crash_between_planning_and_sending_loses_nothing(tea: ChatAndEmai
     assert tea.list_times("ben", "Draft") == tea.list_times("ben", "Agenda") == ["Wed 2 09:01"]
 
 
+@pytest.mark.slow
 async def test_two_instances_send_each_notification_once(postgres_url: str) -> None:
     async with open_chat_and_email_world(postgres_url, make_december_time(1, 10)) as tea:
         await create_group(tea.world, members={"ana": GOVERNMENT})

@@ -46,6 +46,7 @@ async def test_regular_message_is_not_skipped(
     assert mixed.list_times("ben", "Tea?") == [sent_at]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("frequency", ["daily", "weekly"])
 async def test_weekly_digest_by_email_is_not_skipped(mixed: ChatAndEmailWorld, frequency: str) -> None:
     await mixed.publish_page("ana", "tea")

@@ -273,6 +273,7 @@ async def test_inaccessible_channel_does_not_keep_a_departed_member_active(world
     assert "1 member cannot see the channel\nben" in (await ana.send_dm("/inbox")).text
 
 
+@pytest.mark.slow
 async def test_results_missed_during_an_outage_are_posted_and_listed(world: World) -> None:
     world.simulation.recorder = gateway = FailingGateway()
     gateway.failure, gateway.is_repaired = DeliveryFailure.NO_ACCESS, True

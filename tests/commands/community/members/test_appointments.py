@@ -3,6 +3,8 @@
 from collections import Counter
 from datetime import UTC, datetime
 
+import pytest
+
 from bot.domain.members import Role
 from bot.parse.member_lists import PastedMemberList, remove_passwords
 from tests.support.database.database_dump import dump_cells, list_columns_containing
@@ -29,6 +31,7 @@ def make_member_list(year: str, first_numbers: dict[str, int]) -> str:
     return "\n".join(f"{name.split()[0]}{number}, {name}, member, , , {year}" for name, number in people)
 
 
+@pytest.mark.slow
 async def test_advisory_group_replaces_34_of_55_members(world: World) -> None:
     (ana,) = await create_group(world, members=FOUNDER_ONLY)
     await ana.send("/member role @ana coordinator vote:no")

@@ -95,6 +95,7 @@ async def test_waiting_vote_is_cast_once_its_author_is_on_the_roll(world: World)
     await kim.send("/vote P-3 withdraw")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "line"),
     [

@@ -68,6 +68,7 @@ async def test_no_command_changes_an_elected_members_office(
     assert await list_positions(world) == before
 
 
+@pytest.mark.slow
 @pytest.mark.all_modules
 async def test_mandate_ends_with_its_term_except_for_a_coordinator(world: World, steering_group: list[Actor]) -> None:
     ana, ben, chi, *_ = people = steering_group
@@ -267,6 +268,7 @@ async def test_resigning_or_leaving_does_not_evade_a_recall(
     assert "only become a coordinator through a vote" in await read_refusal(ana, "/member role @ben coordinator")
 
 
+@pytest.mark.slow
 async def test_disqualification_lasts_at_least_a_year(world: World, steering_group: list[Actor]) -> None:
     _, ben, *others = steering_group
     await ben.send("/member recall @ana")

@@ -147,6 +147,7 @@ async def test_closed_commands_refuse_every_kind_of_observer(world: World, steps
     assert (await read_oda(world)).is_observer
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("steps", ONE_OF_EACH_KIND)
 async def test_observer_takes_part_in_what_decides_nothing(world: World, steps: str) -> None:
     ana, oda = await start(world, steps)
@@ -367,6 +368,7 @@ async def test_platform_role_for_observers_gives_no_vote(world: World) -> None:
     assert "intact" in (await ana.send("/audit verify")).text
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 async def test_month_of_five_voters_and_ten_observers(world: World) -> None:
     voters = world.get_actors("ana", "ben", "cleo", "dan", "eve")

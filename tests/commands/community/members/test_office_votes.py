@@ -61,6 +61,7 @@ async def test_the_record_date_is_14_days_before_voting_begins(
     assert ("zoe" in await list_roll(world, "P-2")) is votes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [
@@ -243,6 +244,7 @@ async def test_leaving_while_nominations_open_does_not_save_a_term(steering_grou
     assert "opened after you left" in await read_refusal(ben, "/undo confirmed:yes")
 
 
+@pytest.mark.slow
 async def test_an_election_keeps_the_rules_under_which_it_was_called(world: World) -> None:
     ana, ben, chi = actors = world.get_actors("ana", "ben", "chi")
     await ana.send('/group create "Steering" stakeholders:none')
@@ -320,6 +322,7 @@ async def test_ally_cannot_cancel_or_delay_an_office_vote(world: World, steering
     assert not await list_audit_facts(world, "poll.postponed")
 
 
+@pytest.mark.slow
 async def test_other_polls_cannot_crowd_out_a_recall(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     for number in range(100):
@@ -335,6 +338,7 @@ async def test_no_channel_is_removed_during_a_vote(steering_group: list[Actor]) 
     assert "Please wait until the vote has concluded." in await read_refusal(ana, "/group channel remove")
 
 
+@pytest.mark.slow
 async def test_nominations_for_an_elected_office_last_at_least_a_week(
     world: World, steering_group: list[Actor]
 ) -> None:
@@ -408,6 +412,7 @@ async def test_a_snap_election_does_not_reverse_a_recall(world: World, steering_
     await open_nominations(ana, gus, role="facilitator", poll="P-6")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("preset", mark_slow(PRESETS, except_for=("majority", "gnso-council")))
 async def test_members_recall_and_elect_under_every_preset(world: World, preset: str) -> None:
     ana, ben, chi, *_ = actors = world.get_actors(*STEERING_NAMES)

@@ -308,6 +308,7 @@ async def test_user_group_import_skips_erased_accounts(world: World) -> None:
     assert "The audit log is intact (all 10 entries checked)" in (await ana.send("/audit verify")).text
 
 
+@pytest.mark.slow
 async def test_rejoining_after_erasure_creates_a_new_participant(world: World) -> None:
     ana, zoe = await create_personal_data(world)
     await erase_own_data(zoe)

@@ -19,6 +19,7 @@ SCRIPTS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SCRIPTS)
 async def test_published_rules_script_matches_its_annotations(world: World, name: str) -> None:
     step: StepResult | None = None

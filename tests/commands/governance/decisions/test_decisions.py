@@ -71,6 +71,7 @@ async def test_later_decision_can_supersede_an_earlier_one(world: World) -> None
 # Determined by a facilitator
 
 
+@pytest.mark.slow
 async def test_sole_chair_can_determine_the_outcome_of_their_own_call(world: World) -> None:
     """RFC 2418, ripe-781, the GNSO and the W3C leave the determination to the chair."""
     for number, rules in enumerate((IETF, GNSO, W3C, "ripe-pdp")):
@@ -179,6 +180,7 @@ async def test_ambiguous_designation_must_say_whether_the_proposal_is_adopted(wo
 # Challenges and appeals
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 @pytest.mark.all_modules
 async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
@@ -209,6 +211,7 @@ async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
     assert "The audit log is intact (all 28 entries checked)" in (await eve.send("/audit verify")).text
 
 
+@pytest.mark.slow
 async def test_late_challenge_error_cites_the_rule(world: World) -> None:
     _, _, _, dan, _ = await create_determined_decision(world, IETF, "rough consensus")
     await world.advance(days=100)
@@ -307,6 +310,7 @@ async def test_erasure_removes_the_name_and_text_from_a_challenge(world: World) 
     assert "Money" not in shown
 
 
+@pytest.mark.slow
 async def test_appeal_proceeds_when_no_facilitator_is_neutral(world: World) -> None:
     ana, _, cleo, dan = await create_group(world)
     await ana.send("/charter propose ietf-rough-consensus")
@@ -352,6 +356,7 @@ async def test_facilitator_appointed_after_the_poll_is_asked_when_its_outcome_is
     assert any("Determine the outcome" in text for text in overdue.list_dms("ben"))
 
 
+@pytest.mark.slow
 async def test_deleting_a_minority_view_does_not_make_an_old_result_news(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     for number, question in enumerate(("Adopt?", "Take the second draft?"), 1):

@@ -45,6 +45,7 @@ def list_requests(*results: InteractionResult) -> list[str]:
     return [text for result in results for text in result.list_dms("ana") if "Appoint facilitator" in text]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("end_office", [dismiss_ben, resign_as_ben])
 async def test_coordinator_is_told_when_the_last_neutral_facilitator_goes(world: World, end_office: Step) -> None:
     await close_poll(world)

@@ -47,6 +47,7 @@ async def list_views(actor: Actor) -> list[str]:
     return [*pages, *[(await actor.send(line)).text for line in lines]]
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 async def test_every_view_has_every_step(world: World) -> None:
     ana, *_ = await dispute(world)

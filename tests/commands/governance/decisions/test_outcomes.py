@@ -34,6 +34,7 @@ async def close_call_on_report(world: World) -> list[Actor]:
     return actors
 
 
+@pytest.mark.slow
 async def test_determined_poll_shows_its_turnout_and_designation(world: World) -> None:
     ana, ben, *_ = await close_call_on_report(world)
     assert "Adopt the report Determine the outcome. 3 voted in favour" in await read_reply(ana, "/outcome")
@@ -144,6 +145,7 @@ async def test_appeal_continues_when_another_challenger_accepts_the_response(wor
     await ben.send('/appeal decide D-1 confirmed "All were heard"')
 
 
+@pytest.mark.slow
 async def test_charter_change_needs_no_determination(world: World) -> None:
     ana, *others = await create_closed_poll(world, IETF, ana="live", ben="live", cleo="live")
     await ana.send("/charter propose majority")

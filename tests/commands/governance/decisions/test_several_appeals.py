@@ -31,6 +31,7 @@ async def appeal(actor: Actor, reason: str = "Think again") -> str:
     return (await actor.send(f'/decision appeal D-1 "{reason}"')).text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ruling", ["confirmed", "set-aside"])
 async def test_second_appeal_joins_the_first_and_gets_its_ruling(world: World, ruling: str) -> None:
     _, _, cleo, dan, eve = await challenge_twice(world)
@@ -214,6 +215,7 @@ async def test_changed_outcome_is_credited_to_whoever_changed_it(world: World) -
     assert "as determined by cleo" in (await ana.send("/decision list")).text
 
 
+@pytest.mark.slow
 async def test_correction_supersedes_its_record_whenever_a_response_adopts_it(world: World) -> None:
     ana, ben, cleo, _ = await create_group(world, charter=IETF)
     for line in ('/agreed "Rent the hall" present:all', '/poll edit P-1 question:"Rent the barn"'):
@@ -225,6 +227,7 @@ async def test_correction_supersedes_its_record_whenever_a_response_adopts_it(wo
         assert ("D-1 Rent the hall. Superseded" in (await ana.send("/decision list")).text) is (challenger is cleo)
 
 
+@pytest.mark.slow
 async def test_objector_gets_an_unsent_response_once_the_outcome_is_set_aside(world: World) -> None:
     ana, _, cleo, _, eve = await create_closed_poll(world, IETF, ana="live", eve="live", dan='object reason:"No money"')
     await world.advance(hours=15)  # The outcome overtakes the response, which waits for the morning.

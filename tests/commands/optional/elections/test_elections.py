@@ -170,6 +170,7 @@ async def test_a_new_time_zone_does_not_move_the_vote(world: World) -> None:
     assert "Tue 8 Dec, 08:59" in next(post for post in response.posts if "Abstain" in post)
 
 
+@pytest.mark.slow
 async def test_ranking_accepts_numeric_names_and_up_to_25_candidates(world: World) -> None:
     ana, *others = await import_electorate(world, "1", *(f"p{number}" for number in range(25)))
     await ana.send(OPEN_ELECTION_LINE)

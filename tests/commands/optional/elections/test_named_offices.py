@@ -14,6 +14,7 @@ from tests.support.scenarios.offices import cast_ballots, elect_gus, list_holder
 AT_MEETING = 'until:2028-12-31 closes:"in 7 days 12:00" lasts:"30 minutes"'
 
 
+@pytest.mark.slow
 async def test_mpi_forum_elects_four_officers_at_one_meeting(world: World) -> None:
     """2 November 2023: 33 voters. The chair gets 29 votes and two abstentions, and the others get 31."""
     ana, *others = voters = await import_electorate(world, *(f"m{number}" for number in range(32)))

@@ -245,6 +245,7 @@ async def test_elected_holder_who_undoes_leaving_keeps_their_mandate(world: Worl
     assert "their role or term can only be changed by a vote" in await read_refusal(ana, "/member role @gus member")
 
 
+@pytest.mark.slow
 async def test_count_of_25_candidates_fits_every_platform(world: World, steering_group: list[Actor]) -> None:
     ana, *others = people = steering_group
     names = [f"candidate-with-a-long-name-{number}" for number in range(25)]

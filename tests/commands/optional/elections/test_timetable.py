@@ -123,6 +123,7 @@ async def test_preview_follows_the_title_and_names_who_goes_and_who_stays(site: 
     assert await site.world.read_db(lambda tx: tx.get_one(Election, 1).role) == "member"
 
 
+@pytest.mark.slow
 async def test_coordinators_hear_six_weeks_before_an_elected_term_ends(
     world: World, steering_group: list[Actor]
 ) -> None:

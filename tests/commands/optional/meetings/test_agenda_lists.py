@@ -36,6 +36,7 @@ async def go_to(world: World, time: str) -> None:
     await world.advance_to(datetime.fromisoformat(f"{time}Z"))
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 async def test_two_series_for_two_months_with_nothing_typed_twice(world: World, ana: Actor, ben: Actor) -> None:
     async def hold(day: str, hour: int, *expected: str) -> None:
@@ -195,6 +196,7 @@ async def test_single_meeting_names_the_one_that_gets_its_items(ana: Actor) -> N
     assert (await list_titles(ana, "M-1"), await list_titles(ana, "M-4")) == ([], ["Lighthouse"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answer", "left"), [("Move to the next meeting", ["Apologies", "Budget"]), ("Remove them", [])]
 )
@@ -225,6 +227,7 @@ async def test_two_series_with_one_title_have_two_lists(world: World, ana: Actor
     assert await list_titles(ana, '"10 dec"') == ["Apologies", "Budget", "Venue"]
 
 
+@pytest.mark.slow
 async def test_series_that_replaces_another_can_take_its_list(world: World, ana: Actor) -> None:
     await ana.send('/meet "Main call" "every monday 21:00"')
     await ana.send('/agenda add M-1 "Apologies" standing:yes')
@@ -254,6 +257,7 @@ async def test_publishing_shows_the_standing_items(ana: Actor) -> None:
     assert "Staff matters" in (await ana.send("/group settings public:yes address:tea", expect="any")).text
 
 
+@pytest.mark.slow
 async def test_reminder_has_only_its_readers_tasks_and_asks_the_chair_for_topics(world: World, ana: Actor) -> None:
     await ana.send('/agenda add M-1 "Apologies" standing:yes')
     await ana.send('/action "Draft the licence" @ben')
@@ -303,6 +307,7 @@ async def test_search_finds_items_and_notes_as_the_reader_may_see_them(world: Wo
     assert await find("harbourmaster") == ([], [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("moves_on", [True, False])
 @pytest.mark.parametrize("line", ['/minutes write M-1 notes:"We met" confirmed:yes', '/minutes add M-1 "We met"'])
 async def test_notes_after_a_call_belong_to_no_item(world: World, ana: Actor, line: str, *, moves_on: bool) -> None:
@@ -325,6 +330,7 @@ async def test_notes_after_a_call_belong_to_no_item(world: World, ana: Actor, li
     assert "Too dear" in second
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 async def test_erased_items_leave_the_list(world: World, ana: Actor, ben: Actor) -> None:
     await ben.send('/agenda add M-1 "News" standing:yes')

@@ -43,6 +43,7 @@ async def is_as_hashed(world: World, reader: Actor) -> bool:
     return facts["sha256"] == audit_chain.hash_entry(text)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "ar", "zh"])
 @pytest.mark.parametrize("setting", ["zone:Africa/Nairobi", "language:fr"])
 async def test_group_settings_leave_the_text_alone(world: World, language: str, setting: str) -> None:
@@ -98,6 +99,7 @@ async def test_verification_notices_a_changed_copy(world: World) -> None:
     assert "The minutes of M-1 are not those that were approved." in (await ana.send("/audit verify")).text
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 @pytest.mark.parametrize(
     "forgery",
@@ -186,6 +188,7 @@ async def test_copy_has_one_style_of_dates_and_every_deadline_its_hour(world: Wo
     assert "Buy tea · ana · Wednesday 9 December 2026, 15:30 UTC\nBuy cups · ana · Thursday 10 December 2026\n" in draft
 
 
+@pytest.mark.slow
 async def test_later_fate_of_a_decision_is_shown_beside_the_text(world: World) -> None:
     ana, *_ = await create_group(world)
     await ana.send('/meet "Call" yesterday 15:00 confirmed:yes')
@@ -269,6 +272,7 @@ async def test_name_that_an_older_release_erased_leaves_a_recalls_question(
         assert not re.search(r"\bdan\b", text)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_items", [False, True])
 async def test_hiding_a_comment_keeps_equal_lines_about_other_comments(world: World, *, has_items: bool) -> None:
     ana, *_ = await create_group(world)

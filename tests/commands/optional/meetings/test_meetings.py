@@ -2,6 +2,8 @@
 
 from datetime import UTC, datetime, timedelta
 
+import pytest
+
 from bot.contracts.interactions import UserLocale
 from bot.errors import ErrorCode
 from bot.rendering.icalendar import render_calendar
@@ -13,6 +15,7 @@ from tests.support.scenarios.poll_group import list_audit_kinds
 THURSDAY = datetime(2026, 12, 3, 14, 0, tzinfo=UTC)
 
 
+@pytest.mark.slow
 async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World) -> None:
     ana, ben, cleo, dan = await create_group(world)
     planned = await ana.send('/meet "Monthly call" thursday 14:00 link:https://call.example.org/tea')
@@ -70,6 +73,7 @@ async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World)
     assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.minutes_approved"
 
 
+@pytest.mark.slow
 async def test_recurring_meeting_runs_without_interaction_and_survives_a_restart(world: World) -> None:
     ana, ben, *_ = await create_group(world)
     await ana.send('/meet "every thursday 14:00" duration:30')

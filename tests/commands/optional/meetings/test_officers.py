@@ -41,6 +41,7 @@ async def test_absent_people_are_not_named(world: World, ana: Actor) -> None:
     assert "Chaired by" not in await read_minutes(ana)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("minutes", "present", "chair"),
     [(5, "@cleo", "cleo"), (5, "@ben @cleo", "ben"), (70, "@ben @cleo", "ben"), (200, "@ben @cleo", "ben")],
@@ -71,6 +72,7 @@ async def test_approved_minutes_keep_their_officers_until_one_is_erased(world: W
     assert "Chaired by participant 4." in await read_minutes(ana)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/member leave confirmed:yes", "/privacy erase confirmed:yes"])
 async def test_former_member_is_named_only_for_meetings_that_had_begun(world: World, ana: Actor, line: str) -> None:
     for short_id in ("M-1", "M-2"):
@@ -83,6 +85,7 @@ async def test_former_member_is_named_only_for_meetings_that_had_begun(world: Wo
     assert "Notes by" not in later
 
 
+@pytest.mark.slow
 async def test_chair_stays_named_when_their_memberships_are_merged(world: World, ana: Actor) -> None:
     await ana.send("/member import Eva, government")
     await world.get_actor("eva").send("/join government")

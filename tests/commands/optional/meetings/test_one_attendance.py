@@ -64,6 +64,7 @@ async def test_removal_reaches_everything_and_one_undo_restores_it(world: World,
     await actor.send("/audit verify")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("route", ["record", "attendance"])
 async def test_disputer_is_asked_and_gets_time(world: World, members, route: str) -> None:
     ana, _, cleo, _ = members
@@ -117,6 +118,7 @@ async def test_undo_of_a_record_spares_the_attendance_of_the_next(world: World, 
     assert "dan" in meeting & last
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/meeting rsvp M-1 present @dan", "/minutes write M-1 who:@ana,@ben,@cleo,@dan"])
 async def test_addition_to_an_ended_meeting_asks_about_its_records(world: World, members, line: str) -> None:
     ana = members[0]

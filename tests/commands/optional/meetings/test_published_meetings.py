@@ -2,6 +2,8 @@
 
 from datetime import UTC, datetime
 
+import pytest
+
 from bot.domain import audit_chain
 from tests.support.harness import World
 from tests.support.scenarios.groups import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group
@@ -62,6 +64,7 @@ async def test_w3c_working_group_call_produces_equivalent_minutes(world: World) 
     ]
 
 
+@pytest.mark.slow
 async def test_gnso_council_minutes_are_approved_after_two_weeks(world: World) -> None:
     """Replay the GNSO Council meeting of 17 December 2009.
 

@@ -76,6 +76,7 @@ async def test_turn_does_not_count_if_its_meeting_is_cancelled_afterwards(world:
     assert await describe_plan(world) == PLAN
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("schedule", "line"),
     [

@@ -79,6 +79,7 @@ async def test_next_meeting_does_not_skip_a_retitled_call(world: World, ana: Act
     assert "10 Dec" in (await ana.send("/apologies next meeting")).text
 
 
+@pytest.mark.slow
 @pytest.mark.seeds(3, fuzz=30)
 async def test_new_meeting_has_the_details_of_its_series(world: World, ana: Actor, seed: int) -> None:
     random = Random(seed)

@@ -40,6 +40,7 @@ async def test_due_date_counts_from_the_call_in_the_groups_zone(ana: Actor, zone
     assert ("this date has passed" in preview.text) is (due == "Fri 4 Dec")
 
 
+@pytest.mark.slow
 async def test_record_and_task_name_their_meeting(world: World, ana: Actor) -> None:
     await ana.send('/minutes write M-1 who:@ana,@ben decisions:"Buy tea" actions:"Ben to buy it" confirmed:yes')
     await ana.send('/action add "Unrelated"')
@@ -51,6 +52,7 @@ async def test_record_and_task_name_their_meeting(world: World, ana: Actor) -> N
     assert "meeting" not in (await ana.send("/action show A-2")).text
 
 
+@pytest.mark.slow
 @pytest.mark.postgres
 @pytest.mark.parametrize(
     "lines",

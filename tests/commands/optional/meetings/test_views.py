@@ -3,6 +3,7 @@
 from datetime import UTC, datetime
 from typing import Any
 
+import pytest
 from syrupy.assertion import SnapshotAssertion
 
 from tests.support.chat.notation import format_view
@@ -20,6 +21,7 @@ PLACEHOLDERS: dict[str, Any] = {
 }
 
 
+@pytest.mark.slow
 async def test_views_from_scheduling_to_minutes_match_approved_views(world: World, snapshot: SnapshotAssertion) -> None:
     ana, ben, cleo = await create_group(world, members={"Ana": GOVERNMENT, "Ben": CIVIL, "Cleo": PRIVATE})
     await ana.send("/meet", expect="prompt")

@@ -35,6 +35,7 @@ async def read_figures(actor: Actor) -> dict[str, Any]:
     return report
 
 
+@pytest.mark.slow
 async def test_decision_that_is_set_aside_later_stays_in_its_month(world: World) -> None:
     ana, ben, _, dan, _ = await create_determined_decision(world, IETF, "rough consensus")
     await world.advance_to(JANUARY)
@@ -138,6 +139,7 @@ def iter_lines(random: Random, step: int) -> Iterator[tuple[str, str]]:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.seeds(2, fuzz=20)
 async def test_figures_of_a_finished_month_stay_in_random_histories(world: World, seed: int) -> None:
     random = Random(seed)

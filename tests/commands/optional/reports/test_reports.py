@@ -168,6 +168,7 @@ async def test_later_events_do_not_change_a_past_report(world: World) -> None:
     assert "C5: 2 in progress.\n" in since
 
 
+@pytest.mark.slow
 async def test_plain_text_report_is_truncated_in_chat_but_not_on_the_web(world: World) -> None:
     ana, *_ = await create_group(world, members={"ana": GOVERNMENT})
     world.simulation.checks_limits = False
