@@ -128,6 +128,19 @@ def list_backers_before(session: Session, rows: Sequence[Objection], seq: int) -
     return frozenset(backers)
 
 
+# OLDER DATA: Only the repair of the minutes that 0.8.0 approved needs this.
+def list_erased_wordings(
+    session: Session, group_id: int, first_seq: int, last_seq: int
+) -> list[tuple[Objection, ObjectionEvent]]:
+    """List the wordings in a range of the audit log whose texts are erased, including hidden and replaced ones."""
+    kinds, in_range = (ObjectionAudit.RAISED, ObjectionAudit.EDITED), col(AuditEntry.seq).between(first_seq, last_seq)
+    erased = [entry for entry in history.list_events(session, group_id, kinds, in_range) if "text" not in entry.texts]
+    is_subject = make_short_id_expression(Objection, "O").in_({entry.subject for entry in erased})
+    query = select(Objection).where(Objection.group_id == group_id, is_subject)
+    rows = {row.short_id: row for row in session.exec(query)} if erased else {}
+    return [(rows[entry.subject], _make_event(entry)) for entry in erased if entry.subject in rows]
+
+
 def _add_shared_responses(
     session: Session, comments: Sequence[Objection], entries: dict[str, dict[int, LoggedEvent]]
 ) -> None:

@@ -7,7 +7,7 @@ Up to 0.8.0, equal words all referred to the last entry that had them, so an era
 
 import re
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
@@ -15,10 +15,12 @@ from bot.contracts.interactions import UserLocale
 from bot.i18n import LazyText, Text, TextArg, map_text_args
 from bot.ids import ParticipantNumber
 from bot.rendering.formatter import format_plain_text
+from commands.governance.objections.views.history import format_minutes_line
 from commands.optional.meetings.domain import stored_minutes
 from commands.optional.meetings.domain.minutes_document import iter_quoted_ids
 from commands.optional.meetings.domain.stored_minutes import PARTICIPANT_FIELD, PLACEHOLDER_PREFIX, QUESTION_FIELD
 from commands.optional.meetings.selectors.approved_minutes import make_placeholder_reader
+from storage.objections.history import ObjectionEventKind, list_erased_wordings
 from storage.optional.meetings.meetings import Meeting
 from storage.services import contributions
 from storage.session import UnitOfWork
@@ -53,6 +55,8 @@ class EqualWords:
         for line, placeholders in by_line.items():
             own = _replace_args(line, placeholders)
             self._in_draft[self._outline(own)] += _list_placeholders(own) or [_ERASED]
+        for line in _iter_erased_wordings(tx, meeting):
+            self._in_draft[self._outline(line)].append(_ERASED)
 
         self._lost: defaultdict[_Outline, set[str]] = defaultdict(set)
         for section in stored_minutes.deserialize_minutes(members_text).sections:
@@ -115,6 +119,15 @@ class EqualWords:
 
     def _is_erased(self, placeholder: str) -> bool:
         return self._read(placeholder) == self._erased
+
+
+def _iter_erased_wordings(tx: UnitOfWork, meeting: Meeting) -> Iterator[LazyText]:
+    """Yield the lines that a meeting's erased objections and comments can have had, even if hidden or reworded."""
+    assert meeting.began_seq is not None, "only a meeting that has begun has minutes"
+    assert meeting.ended_seq is not None, "only the minutes of an ended meeting are approved"
+    for objection, event in list_erased_wordings(tx, meeting.group_id, meeting.began_seq, meeting.ended_seq):
+        for kind in (ObjectionEventKind.RAISED, ObjectionEventKind.REWORDED):
+            yield format_minutes_line(objection, replace(event, kind=kind))
 
 
 def _is_text_placeholder(arg: TextArg) -> bool:

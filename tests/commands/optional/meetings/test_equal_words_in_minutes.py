@@ -199,7 +199,10 @@ async def test_upgrade_gives_no_words_to_a_response_that_the_draft_no_longer_has
 
 
 @pytest.mark.parametrize("later", ['ana: /comment hide O-1 "Spam" confirmed:yes', 'ben: /object P-2 "Other words"'])
-async def test_an_erasure_takes_an_older_line_that_the_draft_no_longer_has(world: World, later: str) -> None:
+@pytest.mark.parametrize("is_erased_first", [False, True])
+async def test_an_erasure_takes_an_older_line_that_the_draft_no_longer_has(
+    world: World, later: str, *, is_erased_first: bool
+) -> None:
     ana, ben, cleo, _ = await create_group(world)
     await publish_group(ana)
     await ana.send('/call "The report" asks:comments closes:"in 9 days"')
@@ -215,9 +218,31 @@ async def test_an_erasure_takes_an_older_line_that_the_draft_no_longer_has(world
     await world.app.store.write(store_as_0_8_0_did)
     name, line = later.split(": ")
     await world.get_actor(name).send(line)
-    await upgrade(world)
+    if not is_erased_first:
+        await upgrade(world)
 
     for author in (zora, ben):
         await author.send("/privacy erase confirmed:yes")
+    if is_erased_first:
+        await upgrade(world)
 
-    assert await list_lines_with_words(ana) == [f"Note 1 by cleo: {WORDS}"]
+    for reader in (ana, world.get_actor("visitor")):
+        assert await list_lines_with_words(reader) == [f"Note 1 by cleo: {WORDS}"]
+
+
+@pytest.mark.parametrize("cleos", ['/minutes add M-1 "More words"', NOTE])
+async def test_upgrade_leaves_the_words_of_a_line_that_names_an_erased_namesake(world: World, cleos: str) -> None:
+    ana = await approve(world, OBJECTION, cleos)
+
+    def name_dan_for_ben(tx: UnitOfWork) -> None:
+        """Namesakes share the placeholder of one of them."""
+        store_as_0_8_0_did(tx)
+        stored = tx.exec(select(ApprovedMinutes)).one()
+        stored.text = stored.text.replace(r'\u0002participant 2"', r'\u0002participant 4"')
+
+    await world.app.store.write(name_dan_for_ben)
+    await world.get_actor("dan").send("/privacy erase confirmed:yes")
+
+    await upgrade(world)
+
+    assert f"participant 4 objected: {WORDS}" in await list_lines_with_words(ana)
