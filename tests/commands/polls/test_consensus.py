@@ -239,7 +239,6 @@ async def test_absences_do_not_lower_the_half_that_must_be_reached(world: World)
     assert "No decision. Only 2 of 5" in await read_result(ana)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("ending", ["/objection withdraw O-1", "/objection resolve O-1", "/vote P-1 agree"])
 async def test_supporters_get_time_to_object_if_an_objection_ends_late(world: World, ending: str) -> None:
     ana, ben, cleo, *_ = await create_five(world)

@@ -82,7 +82,6 @@ async def test_voters_get_back_the_time_for_which_their_emails_waited(site: Site
     await assert_verified(site.world)
 
 
-@pytest.mark.slow
 async def test_count_comes_after_two_extensions_if_email_never_recovers(site: Site) -> None:
     ana = await open_poll_while_email_is_refused(site, ("luz", "kim"))
     posts = (await site.world.advance(hours=5)).posts

@@ -254,7 +254,6 @@ async def test_new_reminder_shifts_no_page(site: Site, client: ApiClient, monkey
     assert [item["id"] for item in first["items"] + second["items"]] == ["N-3", "N-2", "N-1"]
 
 
-@pytest.mark.slow
 async def test_new_public_group_shifts_no_page(site: Site, client: ApiClient) -> None:
     async def publish(*names: str) -> None:
         for name in names:

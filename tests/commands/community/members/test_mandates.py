@@ -268,7 +268,6 @@ async def test_resigning_or_leaving_does_not_evade_a_recall(
     assert "only become a coordinator through a vote" in await read_refusal(ana, "/member role @ben coordinator")
 
 
-@pytest.mark.slow
 async def test_disqualification_lasts_at_least_a_year(world: World, steering_group: list[Actor]) -> None:
     _, ben, *others = steering_group
     await ben.send("/member recall @ana")

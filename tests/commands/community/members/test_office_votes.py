@@ -61,7 +61,6 @@ async def test_the_record_date_is_14_days_before_voting_begins(
     assert ("zoe" in await list_roll(world, "P-2")) is votes
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [
@@ -244,7 +243,6 @@ async def test_leaving_while_nominations_open_does_not_save_a_term(steering_grou
     assert "opened after you left" in await read_refusal(ben, "/undo confirmed:yes")
 
 
-@pytest.mark.slow
 async def test_an_election_keeps_the_rules_under_which_it_was_called(world: World) -> None:
     ana, ben, chi = actors = world.get_actors("ana", "ben", "chi")
     await ana.send('/group create "Steering" stakeholders:none')
@@ -322,7 +320,6 @@ async def test_ally_cannot_cancel_or_delay_an_office_vote(world: World, steering
     assert not await list_audit_facts(world, "poll.postponed")
 
 
-@pytest.mark.slow
 async def test_other_polls_cannot_crowd_out_a_recall(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     for number in range(100):

@@ -89,7 +89,6 @@ async def read_outcomes(world: World, count: int) -> list[str]:
     return ["no quorum" if r.verdict.has_no_result else "passed" if r.has_passed else "failed" for r in results]
 
 
-@pytest.mark.slow
 async def test_ballots_of_the_mpi_forum(world: World) -> None:
     random = Random(1)
     chair = world.get_actor("chair")
@@ -108,7 +107,6 @@ async def test_ballots_of_the_mpi_forum(world: World) -> None:
     assert outcomes == [outcome for *_, outcome in ballots]
 
 
-@pytest.mark.slow
 async def test_ballots_of_the_ca_browser_forum(world: World) -> None:
     random = Random(2)
     chair = world.get_actor("chair")

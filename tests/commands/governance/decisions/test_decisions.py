@@ -180,7 +180,6 @@ async def test_ambiguous_designation_must_say_whether_the_proposal_is_adopted(wo
 # Challenges and appeals
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 @pytest.mark.all_modules
 async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:

@@ -82,7 +82,6 @@ async def test_latecomer_supports_an_objection_off_the_roll(world: World) -> Non
     assert await count_roll(world) == 4
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("line", ["/objection withdraw O-1", "/objection resolve O-1"])
 async def test_latecomer_undoes_the_end_of_an_objection(world: World, line: str) -> None:
     _, fay = await start(world)
@@ -199,7 +198,6 @@ async def test_waiting_objection_that_names_its_wording_outlives_an_edit(world: 
     assert "We need it" in (await ana.send("/poll P-2")).text
 
 
-@pytest.mark.slow
 @pytest.mark.postgres
 @pytest.mark.parametrize("line", [OBJECTION, '/vote P-2 object "We need it"'])
 @pytest.mark.parametrize(
@@ -282,7 +280,6 @@ async def test_applicants_with_the_same_number_in_two_groups_are_announced_once_
     assert str([result.list_dms("ana") for result in results]).count("fay has asked to join") == 2
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_applicant", [True, False])
 async def test_button_of_an_earlier_wording_withdraws_no_objection(world: World, *, is_applicant: bool) -> None:
     ana, ben, *_ = await create_group(world)

@@ -135,7 +135,6 @@ async def test_winner_does_not_depend_on_a_platform_role(world: World, steering_
     assert await list_titles(world) == {"hal": "Chair", "ben": "Editor"}
 
 
-@pytest.mark.slow
 async def test_promotion_does_not_cost_a_winner_the_mandate(world: World, steering_group: list[Actor]) -> None:
     ana, ben, *_ = steering_group
     await ana.send('/election open "Who?" facilitator closes:"in 1 hour" starts:2027-03-01 until:2028-12-31')
